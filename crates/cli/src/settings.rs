@@ -64,7 +64,7 @@ pub(crate) fn apply(
             let known = match program::source(scenario) {
                 Some(_) => {
                     // A hand-written scenario does not list its program's parameters until `fit` has added them.
-                    (entry.fit)(scenario);
+                    (entry.info.fit)(scenario);
                     known_to_program(scenario)
                 }
                 None => {
@@ -79,7 +79,7 @@ pub(crate) fn apply(
     // `fit` updates the parts of a scenario that follow from its parameters. A sketch has been through it already, and
     // a second call would undo `--until`.
     if !lightcone_sim::recorded::is_sketch(scenario) {
-        (entry.fit)(scenario);
+        (entry.info.fit)(scenario);
     }
     // Apply `--nodes` again, since `fit` may have overwritten it. If it contradicts the parameters, starting the run
     // reports an error.

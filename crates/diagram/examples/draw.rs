@@ -21,7 +21,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let scenario: Scenario = match lightcone_protocols::find(name) {
         Some(entry) if example.is_empty() => (entry.scenario)(None),
         Some(entry) => {
-            let examples = (entry.examples)();
+            let examples = (entry.info.examples)();
             examples.iter().for_each(|(title, _)| eprintln!("{title}"));
             examples.into_iter().nth(example.parse()?).ok_or("no such example")?.1
         }

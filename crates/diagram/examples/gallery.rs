@@ -33,7 +33,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         let entry = lightcone_protocols::find(&name).ok_or(format!("there is no protocol {name}"))?;
         let usual = ("The usual run", (entry.scenario)(None));
         for (number, (title, scenario)) in
-            [usual].into_iter().chain((entry.examples)().into_iter().take(examples)).enumerate()
+            [usual].into_iter().chain((entry.info.examples)().into_iter().take(examples)).enumerate()
         {
             let until = scenario.until;
             let mut session = (entry.start)(scenario).map_err(|bad| bad.to_string())?;

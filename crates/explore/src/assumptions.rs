@@ -86,7 +86,7 @@ pub struct Budgets {
     pub inside: u8,
     /// Partitions of the network into two sides. Each may heal.
     pub cuts: u8,
-    /// Byzantine messages: a server changes one number in a message ([`Protocol::facts`]) by ±1. Lying to only some
+    /// Byzantine messages: a server changes one number in a message ([`Forgery::facts`](lightcone_sim::protocol::Forgery::facts)) by ±1. Lying to only some
     /// receivers models equivocation. For omission and replay, use `drops` and `duplicates`.
     pub lies: u8,
     /// Timer firings, or `None` for no limit.

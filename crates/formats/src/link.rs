@@ -109,7 +109,7 @@ impl Document {
         if let Some(seal) = &self.sealed {
             // The release that saved this document may have parsed other nodes or fewer events from the same text.
             let mut fitted = self.scenario.clone();
-            (entry.fit)(&mut fitted);
+            (entry.info.fit)(&mut fitted);
             let has_grown = fitted.until > self.scenario.until && has_changed(&self.scenario, seal, entry);
             if has_grown && self.playhead == Some(Key::end_of(self.scenario.until)) {
                 self.playhead = Some(Key::end_of(fitted.until));
@@ -120,7 +120,7 @@ impl Document {
             return;
         }
         self.scenario.until = lightcone_sim::time::Ns::ZERO;
-        (entry.fit)(&mut self.scenario);
+        (entry.info.fit)(&mut self.scenario);
         self.playhead.get_or_insert(Key::end_of(self.scenario.until));
         self.view.entry("scale").or_insert_with(|| "true".into());
         if let Some(clocks) = self.scenario.params.get("clocks") {
@@ -208,7 +208,7 @@ impl Names for &[ProtocolEntry] {
 
     fn fit(&self, scenario: &mut Scenario) {
         if let Some(entry) = self.iter().find(|entry| entry.name == scenario.protocol) {
-            (entry.fit)(scenario);
+            (entry.info.fit)(scenario);
         }
     }
 }

@@ -105,7 +105,7 @@ macro_rules! listed {
         ChapterEntry {
             entry: ProtocolEntry {
                 summary: <$protocol>::SUMMARY,
-                ..ProtocolEntry::elsewhere(<$protocol>::NAME, <$protocol>::TITLE, <$protocol>::CHAPTER)
+                ..ProtocolEntry::elsewhere(<$protocol>::NAME, <$protocol>::TITLE, <$protocol>::INFO.chapter)
             },
             chunk: stringify!($chunk),
             fetch: Some(|| Box::pin($chunk())),

@@ -12,23 +12,18 @@ use lightcone_sim::time::Ns;
 ///         pub timeout: Ns = Ns::ms(200) => "how long a client waits, in ns",
 ///         pub kind as "type": Type = Type::Set => "the data type: set or map",
 ///     }
-///     // Optional: see `Protocol::SWITCHES`.
-///     switches { batches => "whether writes share a message", }
-///     // Optional: see `Protocol::CHOICES`.
-///     choices { order: ["arrival", "causal"] => "the order of delivery: arrival or causal", }
 /// }
 /// ```
 ///
-/// The struct gets the traits that `Protocol::Params` needs. `Params::HELP` is the value for `Protocol::PARAMS`, and
-/// `Params::IS_DURATION`, which holds for the fields of type `Ns`, is the value for `Protocol::IS_DURATION`.
+/// The struct gets the traits that `Protocol::Params` needs. `Params::INFO` is an `Info` with the help texts, in
+/// which the fields of type `Ns` are durations. End the protocol's own `Info` with `..Params::INFO`.
 /// Users know a parameter by its field's name, or by the name after `as`.
 #[macro_export]
 macro_rules! params {
     ($(#[$attribute:meta])* pub struct $params:ident {
         $($(#[doc = $doc:literal])*
         $vis:vis $field:ident $(as $name:literal)?: $type:ty = $default:expr => $help:literal,)*
-    } $(switches { $($switch:ident => $switch_help:literal,)* })?
-    $(choices { $($choice:ident: $values:expr => $choice_help:literal,)* })?) => {
+    }) => {
         $(#[$attribute])*
         #[derive(Clone, Debug, PartialEq, Eq, ::serde::Serialize, ::serde::Deserialize)]
         #[serde(default, deny_unknown_fields)]
@@ -48,18 +43,12 @@ macro_rules! params {
         }
 
         impl $params {
-            pub(crate) const HELP: &[(&str, &str)] = &[
-                $(($crate::params!(@name $field $($name)?), $help),)*
-                $($((stringify!($switch), $switch_help),)*)?
-                $($((stringify!($choice), $choice_help),)*)?
-            ];
-
-            $(pub(crate) const SWITCHES: &[&str] = &[$(stringify!($switch)),*];)?
-            $(pub(crate) const CHOICES: &[(&str, &[&str])] = &[$((stringify!($choice), &$values)),*];)?
-
-            #[allow(dead_code, reason = "a protocol need not declare its durations")]
-            pub(crate) const IS_DURATION: fn(&str) -> bool = |param| {
-                [$(($crate::params!(@name $field $($name)?), $crate::declare::is_ns::<$type>()),)*].contains(&(param, true))
+            pub(crate) const INFO: ::lightcone_sim::protocol::Info = ::lightcone_sim::protocol::Info {
+                params: &[$(($crate::params!(@name $field $($name)?), $help),)*],
+                is_duration: |param| {
+                    [$(($crate::params!(@name $field $($name)?), $crate::declare::is_ns::<$type>()),)*].contains(&(param, true))
+                },
+                ..::lightcone_sim::protocol::Info::NONE
             };
         }
     };
@@ -77,7 +66,7 @@ pub fn is_ns<T: 'static>() -> bool {
 /// `ALL` lists the variants in order. The explorer's settings name them by that index, so add a variant at the end.
 ///
 /// A variant that breaks the protocol names the rule that it leaves out: `NoFencing => "refuse an old token"`.
-/// `missing_rule` is the value for `Protocol::MISSING_RULE`.
+/// `missing_rule` is the value for `Info::missing_rule`.
 #[macro_export]
 macro_rules! variants {
     ($(#[$attribute:meta])* $vis:vis enum $enum:ident { $($(#[$doc:meta])* $variant:ident $(=> $rule:literal)?,)+ }) => {
@@ -196,7 +185,7 @@ mod tests {
 
     #[test]
     fn parameters_have_the_same_names_in_help_and_json() {
-        assert_eq!(Params::HELP, [("tries", "attempts"), ("type", "the mistake")]);
+        assert_eq!(Params::INFO.params, [("tries", "attempts"), ("type", "the mistake")]);
         assert_eq!(json!(Params::default()), json!({ "tries": 3, "type": "correct" }));
         let partial: Params = from_value(json!({ "type": "no-fencing" })).unwrap();
         assert_eq!(partial, Params { tries: 3, variant: Variant::NoFencing });

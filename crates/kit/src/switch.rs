@@ -4,15 +4,14 @@
 //! The switch is node A, so that causality through it shows on a worldline. It has one queue per destination. A full
 //! queue drops new packets silently (tail drop).
 
-use lightcone_sim::call::{Answer, Request};
+use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::given::Given;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Legend, Picture};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::{Awaited, Ctx, Event, Info, LogView, MsgView, Parts, Pictures, Words, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -76,7 +75,7 @@ pub enum Timer<T> {
 }
 
 impl<P: Protocol> Switched<P> {
-    const MEANINGS: [Meaning; 24] = joined(&SWITCH_PARAM_MEANINGS, P::PARAMS);
+    const MEANINGS: [Meaning; 24] = joined(&SWITCH_PARAM_MEANINGS, P::INFO.params);
 
     fn enqueue(&self, queues: &mut Queues<P::Msg>, packet: &Packet<P::Msg>, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
@@ -114,7 +113,9 @@ impl<P: Protocol> Switched<P> {
     }
 }
 
-impl<P: Protocol> Layer<P> for Switched<P> {
+impl<P: Protocol> Layer for Switched<P> {
+    type Inner = P;
+
     fn inside(&self) -> &P {
         &self.inside
     }
@@ -125,6 +126,14 @@ impl<P: Protocol> Layer<P> for Switched<P> {
 
     fn state_inside_mut(port: &mut Self::State) -> &mut P::State {
         &mut port.inside
+    }
+
+    fn message_inside(packet: &Self::Msg) -> Option<&P::Msg> {
+        Some(&packet.msg)
+    }
+
+    fn with_message(packet: &Self::Msg, inside: P::Msg) -> Self::Msg {
+        Packet { from: packet.from, to: packet.to, msg: inside }
     }
 
     fn timer_of(timer: P::Timer) -> Timer<P::Timer> {
@@ -138,6 +147,7 @@ impl<P: Protocol> Layer<P> for Switched<P> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<P: Protocol> Protocol for Switched<P> {
     type Params = LayerParams<Options, P::Params>;
     type State = Port<P::State, P::Msg>;
@@ -149,19 +159,12 @@ impl<P: Protocol> Protocol for Switched<P> {
     const NAME: &'static str = P::NAME;
     const TITLE: &'static str = P::TITLE;
     const SUMMARY: &'static str = P::SUMMARY;
-    const PARAMS: &'static [Meaning] =
-        Self::MEANINGS.split_at(SWITCH_PARAM_MEANINGS.len() + P::PARAMS.len()).0;
-    const IS_DURATION: fn(&str) -> bool = |param| param == "service" || P::IS_DURATION(param);
-    const LEGEND: Legend = P::LEGEND;
-    const OPS: &'static [&'static str] = P::OPS;
-    const BUTTONS: &'static [&'static str] = P::BUTTONS;
-    const SPOKEN: &'static [(&'static str, &'static str)] = P::SPOKEN;
-    const EPOCH: &'static str = P::EPOCH;
-    const SWITCHES: &'static [&'static str] = P::SWITCHES;
-    const CHOICES: &'static [(&'static str, &'static [&'static str])] = P::CHOICES;
-    const OPENS_WITH: &'static [&'static str] = P::OPENS_WITH;
-    const OPERATOR_OPS: &'static [&'static str] = P::OPERATOR_OPS;
-    const PLAIN_CLIENTS: bool = P::PLAIN_CLIENTS;
+    const INFO: Info = Info {
+        params: Self::MEANINGS.split_at(SWITCH_PARAM_MEANINGS.len() + P::INFO.params.len()).0,
+        is_duration: |param| param == "service" || (const { P::INFO.is_duration })(param),
+        ..P::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures().with_forgery();
 
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String> {
         let options = params.layer;
@@ -169,22 +172,6 @@ impl<P: Protocol> Protocol for Switched<P> {
             return Err("`service` must be at most an hour, and `queue` from 1 to 10000".to_owned());
         }
         Ok(Switched { options, inside: P::new(params.inside, nodes)? })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        P::scenario(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        P::examples()
-    }
-
-    fn switch_on(&mut self, name: &str) {
-        self.inside.switch_on(name);
-    }
-
-    fn choose(&mut self, name: &str, value: &str) -> Result<(), String> {
-        self.inside.choose(name, value)
     }
 
     fn start_from(&mut self, given: &Given, nodes: Nodes) -> Result<(), String> {
@@ -216,80 +203,6 @@ impl<P: Protocol> Protocol for Switched<P> {
         }
     }
 
-    fn status(&self, port: &Self::State, disk: &P::Stable) -> Status {
-        let Some(queues) = &port.queues else { return self.inside.status(&port.inside, disk) };
-        match queues.waiting.is_empty() {
-            true => Status { role: "switch", weight: Weight::Thin, epoch: None },
-            false if self.is_full(queues) => Status { role: "full", weight: Weight::Thick, epoch: Some(1) },
-            false => Status { role: "forwards", weight: Weight::Dashed, epoch: None },
-        }
-    }
-
-    fn epoch_name(&self, epoch: u64) -> String {
-        self.inside.epoch_name(epoch)
-    }
-
-    fn view(&self, port: &Self::State, disk: &P::Stable) -> View {
-        let Some(queues) = &port.queues else { return self.inside.view(&port.inside, disk) };
-        let view = View::default().field("forwarded", queues.forwarded).field("dropped", queues.dropped);
-        queues
-            .waiting
-            .iter()
-            .fold(view, |view, (to, queue)| view.field("queue", format!("{} to {to}", queue.len())))
-    }
-
-    fn log(&self, port: Option<&Self::State>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
-        self.inside.log(port.map(|port| &port.inside), disk, before, count)
-    }
-
-    fn pictures(&self, port: Option<&Self::State>, disk: &P::Stable) -> Vec<Picture> {
-        let Some(queues) = port.and_then(|port| port.queues.as_ref()) else {
-            return self.inside.pictures(port.map(|port| &port.inside), disk);
-        };
-        let longest = queues.waiting.values().map(List::len).max().unwrap_or(0);
-        vec![
-            Picture::value("queue", Item::new(format!("{longest} of {}", self.options.queue))),
-            Picture::value("dropped", Item::new(queues.dropped)),
-        ]
-    }
-
-    fn describe(&self, packet: &Packet<P::Msg>) -> MsgView {
-        let Packet { from, to, msg } = packet;
-        let inner = self.inside.describe(msg);
-        MsgView { sentence: format!("From {from} to {to}: {}", inner.sentence), ..inner }
-    }
-
-    fn label_words(&self, packet: &Packet<P::Msg>) -> Option<String> {
-        self.inside.label_words(&packet.msg)
-    }
-
-    fn describe_timer(&self, timer: &Self::Timer) -> String {
-        match timer {
-            Timer::Inside(timer) => self.inside.describe_timer(timer),
-            Timer::Forward(to) => format!("forward to {to}"),
-        }
-    }
-
-    fn timer_name(&self, timer: &Self::Timer) -> String {
-        match timer {
-            Timer::Inside(timer) => self.inside.timer_name(timer),
-            Timer::Forward(_) => "forward-to".to_owned(),
-        }
-    }
-
-    fn awaited(&self, timer: &Self::Timer) -> Option<Awaited> {
-        let Timer::Inside(timer) = timer else { return None };
-        self.inside.awaited(timer)
-    }
-
-    fn typed_request(&self, op: &P::Op) -> Request {
-        self.inside.typed_request(op)
-    }
-
-    fn typed_answer(&self, ret: &P::Ret) -> Option<Answer> {
-        self.inside.typed_answer(ret)
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         self.monitors_inside()
     }
@@ -300,5 +213,94 @@ impl<P: Protocol> Protocol for Switched<P> {
 
     fn promises(&self) -> Promises {
         self.inside.promises()
+    }
+}
+
+#[deny(clippy::missing_trait_methods)]
+impl<P: Protocol> Words for Switched<P> {
+    fn epoch_name(&self, epoch: u64) -> String {
+        Parts::words(&self.inside).epoch_name(epoch)
+    }
+
+    fn describe(&self, packet: &Packet<P::Msg>) -> MsgView {
+        let Packet { from, to, msg } = packet;
+        let inner = Parts::words(&self.inside).describe(msg);
+        MsgView { sentence: format!("From {from} to {to}: {}", inner.sentence), ..inner }
+    }
+
+    fn label_words(&self, packet: &Packet<P::Msg>) -> Option<String> {
+        Parts::words(&self.inside).label_words(&packet.msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer<P::Timer>) -> String {
+        match timer {
+            Timer::Inside(timer) => Parts::words(&self.inside).describe_timer(timer),
+            Timer::Forward(to) => format!("forward to {to}"),
+        }
+    }
+
+    fn timer_name(&self, timer: &Timer<P::Timer>) -> String {
+        match timer {
+            Timer::Inside(timer) => Parts::words(&self.inside).timer_name(timer),
+            Timer::Forward(_) => "forward-to".to_owned(),
+        }
+    }
+
+    fn awaited(&self, timer: &Timer<P::Timer>) -> Option<Awaited> {
+        let Timer::Inside(timer) = timer else { return None };
+        Parts::words(&self.inside).awaited(timer)
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Parts::words(&self.inside).pseudocode()
+    }
+}
+
+#[deny(clippy::missing_trait_methods)]
+impl<P: Protocol> Pictures for Switched<P> {
+    fn status(&self, port: &Port<P::State, P::Msg>, disk: &P::Stable) -> Status {
+        let Some(queues) = &port.queues else { return Parts::pictures(&self.inside).status(&port.inside, disk) };
+        match queues.waiting.is_empty() {
+            true => Status { role: "switch", weight: Weight::Thin, epoch: None },
+            false if self.is_full(queues) => Status { role: "full", weight: Weight::Thick, epoch: Some(1) },
+            false => Status { role: "forwards", weight: Weight::Dashed, epoch: None },
+        }
+    }
+
+    fn view(&self, port: &Port<P::State, P::Msg>, disk: &P::Stable) -> View {
+        let Some(queues) = &port.queues else { return Parts::pictures(&self.inside).view(&port.inside, disk) };
+        let view = View::default().field("forwarded", queues.forwarded).field("dropped", queues.dropped);
+        queues
+            .waiting
+            .iter()
+            .fold(view, |view, (to, queue)| view.field("queue", format!("{} to {to}", queue.len())))
+    }
+
+    fn log(&self, port: Option<&Port<P::State, P::Msg>>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
+        Parts::pictures(&self.inside).log(port.map(|port| &port.inside), disk, before, count)
+    }
+
+    fn pictures(&self, port: Option<&Port<P::State, P::Msg>>, disk: &P::Stable) -> Vec<Picture> {
+        let Some(queues) = port.and_then(|port| port.queues.as_ref()) else {
+            return Parts::pictures(&self.inside).pictures(port.map(|port| &port.inside), disk);
+        };
+        let longest = queues.waiting.values().map(List::len).max().unwrap_or(0);
+        vec![
+            Picture::value("queue", Item::new(format!("{longest} of {}", self.options.queue))),
+            Picture::value("dropped", Item::new(queues.dropped)),
+        ]
+    }
+
+    fn correction(&self, port: &Port<P::State, P::Msg>) -> i64 {
+        Parts::pictures(&self.inside).correction(&port.inside)
+    }
+
+    /// An illustration reads the run's states and messages, which here have the layer's types.
+    fn illustration_kind(&self) -> Option<Kind> {
+        None
+    }
+
+    fn illustrate(&self, _: &mut Replay<'_, Self>) -> Option<Illustration> {
+        None
     }
 }

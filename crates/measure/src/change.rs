@@ -117,7 +117,7 @@ pub fn fitted(mut whole: Value, entry: &ProtocolEntry) -> Result<Scenario, Strin
     world.retain(|name, _| name != "script" && name != "faults");
     if let Ok(given) = located::read::<Scenario>(Value::Object(world)) {
         let mut fit = given.clone();
-        (entry.fit)(&mut fit);
+        (entry.info.fit)(&mut fit);
         if fit != given
             && let (Ok(Value::Object(mut fit)), Some(whole)) =
                 (serde_json::to_value(fit), whole.as_object_mut())

@@ -23,11 +23,11 @@ pub(crate) fn is_named_in(head: &str) -> bool {
 }
 
 pub(crate) fn find(entry: &ProtocolEntry, title: &str, nodes: Option<u16>) -> Result<Scenario, String> {
-    if title.is_empty() || !entry.is_loaded() {
+    if title.is_empty() || !entry.is_loaded {
         return Ok(Scenario { protocol: entry.name.to_owned(), ..(entry.scenario)(nodes) });
     }
 
-    let examples = (entry.examples)();
+    let examples = (entry.info.examples)();
     let found = examples.iter().find(|(own, _)| letters(own) == letters(title));
     found.map(|(_, scenario)| scenario.clone()).ok_or_else(|| {
         let titles: String = examples.iter().map(|(own, _)| format!(" `example \"{own}\"`,")).collect();

@@ -91,7 +91,7 @@ fn read_demo(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) ->
     let lines = Lines::of(text, registry)?;
     let (first, head) = lines.head;
     let (entry, scenario) = setup::read(head, registry, base).map_err(|why| BadMoves::new(first, why))?;
-    if !entry.carried(&scenario.params).is_loaded() {
+    if !entry.carried(&scenario.params).is_loaded {
         return Ok(scenario);
     }
     if example::is_named_in(head) {

@@ -66,7 +66,7 @@ pub(crate) fn with_pinned_notes(mut scenario: Scenario, old: &Scenario) -> Scena
 /// Sets a constant latency, unless the protocol has its own network settings or time axis. Such a protocol teaches
 /// something about durations, so it keeps its latency.
 fn with_tidy_network(mut scenario: Scenario, entry: &ProtocolEntry) -> Scenario {
-    let has_own_axis = entry.opens_with().iter().any(|setting| setting.starts_with("view.scale="));
+    let has_own_axis = entry.info.opens_with.iter().any(|setting| setting.starts_with("view.scale="));
     if scenario.network == Network::default() && !has_own_axis {
         let has_wrong_clock =
             scenario.clocks.values().any(|clock| clock.offset.unsigned_abs() > STAMPED_LATENCY.0);
@@ -88,13 +88,13 @@ fn usual(entry: &ProtocolEntry, nodes: Option<u16>, base: Option<&Scenario>) -> 
         );
     }
 
-    let settings = || entry.opens_with().iter().filter_map(|setting| setting.split_once('='));
+    let settings = || entry.info.opens_with.iter().filter_map(|setting| setting.split_once('='));
     let nodes = nodes.or_else(|| settings().find(|(key, _)| *key == "nodes")?.1.parse().ok());
     let mut scenario = Scenario { protocol: entry.name.to_owned(), ..(entry.scenario)(nodes) };
     scenario.params.extend(
         settings().filter_map(|(key, text)| Some((key.strip_prefix("p.")?.to_owned(), parse_value(text)))),
     );
-    (entry.fit)(&mut scenario);
+    (entry.info.fit)(&mut scenario);
     with_tidy_network(bare(scenario), entry)
 }
 
@@ -139,7 +139,7 @@ pub(crate) fn read<'a>(
         None => usual(entry, nodes, base),
     };
     others.into_iter().try_for_each(|setting| apply_setting(&mut scenario, entry, setting))?;
-    (entry.fit)(&mut scenario);
+    (entry.info.fit)(&mut scenario);
     if nodes.is_some_and(|nodes| nodes != scenario.nodes) {
         return Err(format!("with these parameters, {} has {} servers", entry.name, scenario.nodes));
     }
@@ -150,7 +150,7 @@ pub(crate) fn read<'a>(
 fn is_parameter(entry: &ProtocolEntry, setting: &str) -> bool {
     let key =
         setting.split_once('=').map(|(key, _)| key).or(setting.ends_with("replicas").then_some("replicas"));
-    key.is_some_and(|key| entry.params.iter().any(|(name, _)| key.trim().eq_ignore_ascii_case(name)))
+    key.is_some_and(|key| entry.info.params.iter().any(|(name, _)| key.trim().eq_ignore_ascii_case(name)))
 }
 
 /// Reads `5 servers`, `nodes = 5` or `5`. `None` unless the setting counts servers.

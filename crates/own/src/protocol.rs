@@ -13,7 +13,7 @@ use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
@@ -170,6 +170,10 @@ impl fmt::Display for Op {
 }
 
 impl Own {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenario::usual(nodes)
+    }
+
     /// The program whose settings and judges apply: the exercise's rules if there are any, otherwise the program
     /// itself.
     pub(crate) fn rules(&self) -> &Script {
@@ -223,10 +227,10 @@ impl Protocol for Own {
 
     const NAME: &'static str = lightcone_sim::program::NAME;
     const TITLE: &'static str = "Your own protocol";
-    const CHAPTER: &'static str = "Your own";
     const SUMMARY: &'static str = "A protocol that you write in JavaScript, in the page or in a file.";
-    const OPS: &'static [&'static str] = &["put x 1", "get x"];
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
+    const INFO: Info = Info {
+        chapter: "Your own",
+        params: &[
         ("source", "the program"),
         ("values", "the values of the program's parameters, by name"),
         ("rules", "an exercise's program, whose settings and judges replace the program's own"),
@@ -234,7 +238,14 @@ impl Protocol for Own {
         ("title", "the title that the program gives itself"),
         ("usual", "the settings that the program had when the scenario last followed them"),
         ("watch", "the program's own properties that are watched beside the rules: all, applied or none"),
-    ];
+    ],
+        scenario: Some(Self::scenario),
+        examples: scenario::examples,
+        fit: scenario::fit,
+        ops: &["put x 1", "get x"],
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<Own, String> {
         if nodes.servers > MAX_SERVERS {
@@ -255,18 +266,6 @@ impl Protocol for Own {
         Ok(own)
     }
 
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenario::usual(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenario::examples()
-    }
-
-    fn fit(scenario: &mut Scenario) {
-        scenario::fit(scenario);
-    }
-
     fn boot(&self, ctx: &mut Ctx<'_, Own>) -> State {
         let (me, stored) = (ctx.me(), ctx.stable().stored.clone());
         if me.is_client() {
@@ -279,62 +278,6 @@ impl Protocol for Own {
         match state {
             State::Server(server) => self.serve(server, event, ctx),
             State::Client(client) => client.handle(self, event, ctx),
-        }
-    }
-
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        state
-            .server()
-            .map_or(Status { role: "client", weight: Weight::Thin, epoch: None }, |server| server.status)
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        show::view(self, state, disk)
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        show::pictures(self, state, disk)
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        drawing::kind(self)
-    }
-
-    fn illustrate(&self, run: &mut Replay<'_, Own>) -> Option<Illustration> {
-        drawing::illustrate(self, run)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        show::describe(self, msg)
-    }
-
-    fn describe_timer(&self, timer: &EcoString) -> String {
-        timer.to_string()
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        Some(self.pseudocode.get_or_init(|| show::pseudocode(&self.script.program.source)))
-    }
-
-    fn effort(&self) -> Option<u64> {
-        Some(self.world.burnt.load(Relaxed) / FUEL_PER_EVENT)
-    }
-
-    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
-        show::facts(self, msg)
-    }
-
-    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
-        show::with_fact(self, msg, name, value)
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<Answer> {
-        match ret {
-            // A reply may be "failed", as for a `cas`. With `None`, the engine reads the status from the reply's text.
-            Ret::Reply(_) => None,
-            Ret::NoValue => Some(CallStatus::Ok.into()),
-            Ret::Refused => Some(CallStatus::Refused.into()),
-            Ret::NoAnswer => Some(CallStatus::Unknown.into()),
         }
     }
 
@@ -359,5 +302,69 @@ impl Protocol for Own {
         converging.fold(promises, |promises, field| {
             promises.model(lasting(&format!("convergence of {field}")), settings.faults)
         })
+    }
+}
+
+impl Words for Own {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        show::describe(self, msg)
+    }
+
+    fn describe_timer(&self, timer: &EcoString) -> String {
+        timer.to_string()
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Some(self.pseudocode.get_or_init(|| show::pseudocode(&self.script.program.source)))
+    }
+}
+
+impl Pictures for Own {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        state
+            .server()
+            .map_or(Status { role: "client", weight: Weight::Thin, epoch: None }, |server| server.status)
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        show::view(self, state, disk)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        show::pictures(self, state, disk)
+    }
+
+    fn illustration_kind(&self) -> Option<Kind> {
+        drawing::kind(self)
+    }
+
+    fn illustrate(&self, run: &mut Replay<'_, Own>) -> Option<Illustration> {
+        drawing::illustrate(self, run)
+    }
+}
+
+impl Measures for Own {
+    fn effort(&self) -> Option<u64> {
+        Some(self.world.burnt.load(Relaxed) / FUEL_PER_EVENT)
+    }
+
+    fn typed_answer(&self, ret: &Ret) -> Option<Answer> {
+        match ret {
+            // A reply may be "failed", as for a `cas`. With `None`, the engine reads the status from the reply's text.
+            Ret::Reply(_) => None,
+            Ret::NoValue => Some(CallStatus::Ok.into()),
+            Ret::Refused => Some(CallStatus::Refused.into()),
+            Ret::NoAnswer => Some(CallStatus::Unknown.into()),
+        }
+    }
+}
+
+impl Forgery for Own {
+    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
+        show::facts(self, msg)
+    }
+
+    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
+        show::with_fact(self, msg, name, value)
     }
 }

@@ -1,6 +1,6 @@
 //! A protocol's pseudocode, with the lines that an event ran.
 //!
-//! [`Protocol::pseudocode`](crate::protocol::Protocol::pseudocode) returns a text of this form:
+//! [`Words::pseudocode`](crate::protocol::Words::pseudocode) returns a text of this form:
 //!
 //! ```text
 //! # Acceptor        | Paxos Made Simple, §2.2

@@ -30,7 +30,7 @@ pub trait Session {
     fn run_until(&mut self, until: Ns, max_events: u64) -> Progress;
 
     /// The extra work of steps that took long to compute, in units of one ordinary event: see
-    /// [`Protocol::effort`](crate::protocol::Protocol::effort).
+    /// [`Measures::effort`](crate::protocol::Measures::effort).
     fn effort(&self) -> u64 {
         0
     }
@@ -95,7 +95,7 @@ pub trait Session {
     /// Describes an event, its effects and the reasons for them.
     fn explain(&self, event: EventId) -> Option<EventExplanation>;
 
-    /// See [`Protocol::MISSING_RULE`](crate::protocol::Protocol::MISSING_RULE).
+    /// See [`Info::missing_rule`](crate::protocol::Info::missing_rule).
     fn missing_rule(&self, _variant: &str) -> Option<&'static str> {
         None
     }
@@ -195,7 +195,7 @@ pub trait Session {
         None
     }
 
-    /// See [`Protocol::awaited`](crate::protocol::Protocol::awaited).
+    /// See [`Words::awaited`](crate::protocol::Words::awaited).
     fn awaited(&self, id: TimerId) -> Option<Awaited> {
         undeclared::awaited(&self.timer(id)?)
     }
@@ -218,7 +218,7 @@ pub trait Session {
     /// An epoch as the protocol's paper writes it.
     fn epoch_name(&self, epoch: u64) -> String;
 
-    /// See [`Protocol::EPOCH`](crate::protocol::Protocol::EPOCH).
+    /// See [`Info::epoch`](crate::protocol::Info::epoch).
     fn epoch_noun(&self) -> &'static str {
         ""
     }

@@ -23,6 +23,7 @@ mod write;
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::SKETCH;
+use lightcone_sim::protocol::Info;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
@@ -48,13 +49,13 @@ const UNCHANGEABLE: &str = "this is a sketch: change its text";
 /// The registry entry that runs sketches. Not included in the protocol list.
 pub const ENTRY: ProtocolEntry = ProtocolEntry {
     summary: "A space-time diagram that you type or draw",
-    params: &[
+    info: Info { chapter: "", params: &[
         ("text", "the sketch, or a sequence diagram of Mermaid or PlantUML"),
         ("title", "its title, from the text"),
         ("clocks", "the clocks that it shows, from the text"),
-    ],
+    ], fit, ..Info::NONE },
+    is_loaded: true,
     scenario: |_| scenario(BLANK),
-    fit,
     start: |scenario| Ok(Box::new(session::Playback::start(scenario)?)),
     check_op: |_| Err(UNCHANGEABLE.to_owned()),
     check_params: |_, _| Err(UNCHANGEABLE.to_owned()),

@@ -88,7 +88,7 @@ pub fn cases() -> Result<Vec<Case>, String> {
         };
         add("as it opens", (protocol.scenario)(None));
         add("exponential latency", exponential(protocol));
-        for (name, scenario) in (protocol.examples)() {
+        for (name, scenario) in (protocol.info.examples)() {
             add(&format!("example {name}"), scenario);
         }
         for seed in 0..RANDOM {

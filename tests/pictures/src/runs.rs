@@ -68,7 +68,7 @@ fn scenario(entry: &ProtocolEntry, seed: u64) -> Scenario {
     let calm = run(&scenario);
     let mut random = Random::new(seed);
     while scenario.script.is_empty() {
-        random.add_faults(&mut scenario, &*calm, entry.ops);
+        random.add_faults(&mut scenario, &*calm, entry.info.ops);
     }
 
     let at = scenario.script[0].at;

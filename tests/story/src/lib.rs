@@ -126,7 +126,7 @@ impl Played {
 
 /// Returns the protocol's default scenario with no script or workload, perfect clocks, and 10 ms latency.
 pub fn quiet<P: Protocol>() -> Scenario {
-    let mut scenario = P::scenario(None);
+    let mut scenario = default_scenario::<P>(None);
     scenario.script.clear();
     scenario.workload.ops.clear();
     scenario.clocks = Default::default();

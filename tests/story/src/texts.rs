@@ -76,7 +76,7 @@ fn parse<'a>(entry: &ProtocolEntry, input: &'a str) -> Result<(Scenario, Shown<'
         match line.split_once(": ").unwrap_or((line, "")) {
             _ if line.starts_with('#') => {}
             ("example", title) => {
-                let found = (entry.examples)().into_iter().find(|(name, _)| *name == title);
+                let found = (entry.info.examples)().into_iter().find(|(name, _)| *name == title);
                 example = Some(found.ok_or(format!("no example is called `{title}`"))?.1);
             }
             ("variant", name) => {

@@ -29,7 +29,7 @@ fn violations(
         }
         let mut calm = (entry.start)(scenario.clone()).expect("the variant is known");
         calm.run_until(scenario.until, 1_000_000);
-        random.add_faults(&mut scenario, &*calm, entry.ops);
+        random.add_faults(&mut scenario, &*calm, entry.info.ops);
         let mut run = (entry.start)(scenario.clone()).expect("faults are valid");
         run.run_until(scenario.until, 1_000_000);
         let mut seen = std::collections::BTreeSet::new();

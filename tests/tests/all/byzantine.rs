@@ -36,7 +36,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     let mut scenario = random.scenario(entry, 3..=5);
     byzantine::add_settings(&mut rng, &mut scenario);
     let calm = run(&scenario);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     byzantine::add_deeds(&mut rng, &mut scenario, &*calm);
     let mut old = run(&scenario);
     for done in scenario.script.iter().filter(|done| old.trace().has_acted(done.id)) {

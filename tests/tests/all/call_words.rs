@@ -24,7 +24,7 @@ fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
     let files: BTreeSet<_> = fs::read_dir(folder).unwrap().map(|file| file.unwrap().path()).collect();
     let demos =
         files.iter().map(|path| lightcone_moves::read(&fs::read_to_string(path).unwrap(), all()).unwrap());
-    let mut calm: Vec<Scenario> = (entry.examples)().into_iter().map(|(_, it)| it).chain(demos).collect();
+    let mut calm: Vec<Scenario> = (entry.info.examples)().into_iter().map(|(_, it)| it).chain(demos).collect();
     if entry.connected.is_some() {
         let mut connected = (entry.scenario)(None);
         connected.params.insert(TRANSPORT.to_owned(), "connections".into());
@@ -39,7 +39,7 @@ fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
         scenario.params = calm.params.clone();
         let mut run = (entry.start)(scenario.clone()).ok()?;
         run.run_until(scenario.until, MAX_EVENTS);
-        random.add_faults(&mut scenario, &*run, entry.ops);
+        random.add_faults(&mut scenario, &*run, entry.info.ops);
         (entry.start)(scenario.clone()).ok().map(|_| scenario)
     };
     let troubled: Vec<Scenario> = (0..).zip(&calm).filter_map(troubled).collect();

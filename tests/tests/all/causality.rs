@@ -21,7 +21,7 @@ fn random_run(entry: &ProtocolEntry, seed: u64) -> Box<dyn Session> {
     let mut random = Random::new(seed);
     let mut scenario = random.scenario(entry, 2..=6);
     let calm = run(&scenario);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     run(&scenario)
 }
 

@@ -51,14 +51,14 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     }
     add_settings(seed, &mut scenario);
     let calm = run(&scenario);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     let mut old = run(&scenario);
     census.see(&*old);
     for turn in 0..EDITS {
         let edited = match turn {
             1 => random.model_edit(&scenario, &*old),
             2 => woken(&scenario, seed),
-            _ => random.edit(&scenario, &*old, entry.ops),
+            _ => random.edit(&scenario, &*old, entry.info.ops),
         };
         let new = run(&edited);
         let share = assert_kept(law_of(entry), &*old, &*new);

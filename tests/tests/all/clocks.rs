@@ -58,7 +58,7 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>, resumed: &mut 
     add_settings(&mut scenario, &mut below);
     let calm = run(&scenario);
     if below(2) == 0 {
-        random.add_faults(&mut scenario, &*calm, entry.ops);
+        random.add_faults(&mut scenario, &*calm, entry.info.ops);
     }
     add_deeds(&mut scenario, 6, &mut below);
     let mut old = run(&scenario);

@@ -28,7 +28,7 @@ fn random(protocol: &str, seed: u64, set: impl Fn(&mut Scenario)) -> (Random, Sc
     set(&mut scenario);
     scenario.network.loss_ppm += 50_000 * (seed % 3) as u32;
     let calm = run(&scenario);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     (random, scenario)
 }
 
@@ -121,7 +121,7 @@ fn edits_stay_in_their_cone(protocol: &str, set: impl Fn(&mut Scenario)) {
         let (mut random, scenario) = random(protocol, seed, &set);
         let old = run(&scenario);
         let entry = find(protocol).expect("the protocol is registered");
-        let edited = random.edit(&scenario, &*old, entry.ops);
+        let edited = random.edit(&scenario, &*old, entry.info.ops);
         let new = run(&edited);
         let share = assert_kept(broken, &*old, &*new);
         *cones.entry(share).or_default() += 1;

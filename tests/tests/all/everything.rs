@@ -22,7 +22,7 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>) {
         chance::add_settings(seed, &mut scenario);
     }
     let calm = whole(begin(entry, &scenario));
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     random.add_model_deeds(&mut scenario, &*calm, true);
     offered::add_entries(seed, &mut scenario);
     let mut old = whole(begin(entry, &scenario));
@@ -30,7 +30,7 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>) {
     assert_eq!(old.hash(end), in_steps(entry, &scenario).hash(end), "{}, {seed}: in steps", entry.name);
     for turn in 0..EDITS {
         let mut edited = match turn {
-            0 => random.edit(&scenario, &*old, entry.ops),
+            0 => random.edit(&scenario, &*old, entry.info.ops),
             _ => random.model_edit(&scenario, &*old),
         };
         if turn > 0 {

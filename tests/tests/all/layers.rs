@@ -31,7 +31,7 @@ fn random<P: Protocol>(seed: u64) -> Scenario {
     let mut random = Random::new(seed);
     let mut scenario = random.scenario(entry, 3..=5);
     let calm = play::<P>(&scenario);
-    random.add_faults(&mut scenario, &calm, entry.ops);
+    random.add_faults(&mut scenario, &calm, entry.info.ops);
     scenario
 }
 

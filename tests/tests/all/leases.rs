@@ -42,14 +42,14 @@ fn heavy_reads_by_lease_are_determined_and_edits_stay_in_their_cone() {
         let mut random = Random::new(seed);
         let mut scenario = scenario(&mut random, entry, seed);
         let calm = whole(begin(entry, &scenario));
-        random.add_faults(&mut scenario, &*calm, entry.ops);
+        random.add_faults(&mut scenario, &*calm, entry.info.ops);
         random.add_model_deeds(&mut scenario, &*calm, false);
         let mut old = whole(begin(entry, &scenario));
         with_reads += u64::from(reads_by_lease(&*old) > 0);
         let end = Key::end_of(scenario.until);
         assert_eq!(old.hash(end), in_steps(entry, &scenario).hash(end), "{seed}: in steps");
         for _ in 0..EDITS {
-            let edited = random.edit(&scenario, &*old, entry.ops);
+            let edited = random.edit(&scenario, &*old, entry.info.ops);
             let new = whole(begin(entry, &edited));
             let share = assert_kept(law_of(entry), &*old, &*new);
             shares.push(share);

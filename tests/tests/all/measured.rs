@@ -58,7 +58,7 @@ fn hostile(entry: &ProtocolEntry, seed: u64, number: u64) -> Scenario {
         scenario.push(Ns::ms(600), Action::Load { percent: 300, client: None, over: None, until });
     }
     let calm = whole(begin(entry, &scenario));
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     random.add_model_deeds(&mut scenario, &*calm, true);
     offered::add_entries(number, &mut scenario);
     if !number.is_multiple_of(4) {

@@ -92,11 +92,11 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
         }
     }
     let calm = run(&scenario);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     let mut old = run(&scenario);
     for _ in 0..2 {
         census.add(&*old);
-        let edit = edited(&scenario, &*old, &mut random, &mut rng, entry.ops);
+        let edit = edited(&scenario, &*old, &mut random, &mut rng, entry.info.ops);
         let new = run(&edit);
         let share = assert_kept(broken, &*old, &*new);
         let is_partial = share == Share::Partial;

@@ -38,12 +38,12 @@ fn survey(name: &str, servers: RangeInclusive<u64>, params: &[(&str, serde_json:
             scenario.params.insert("resend".to_owned(), 60_000_000.into());
         }
         let calm = run(&scenario);
-        random.add_faults(&mut scenario, &*calm, entry.ops);
+        random.add_faults(&mut scenario, &*calm, entry.info.ops);
         let old = run(&scenario);
         census.violated += u64::from(!old.trace().violations().is_empty());
         census.answered += u64::from(old.trace().ops().any(|op| op.returned.is_some()));
 
-        let edited = random.edit(&scenario, &*old, entry.ops);
+        let edited = random.edit(&scenario, &*old, entry.info.ops);
         let new = run(&edited);
         let share = assert_kept(broken, &*old, &*new);
         census.partial += u64::from(share == Share::Partial);

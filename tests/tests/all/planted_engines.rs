@@ -27,9 +27,9 @@ fn caught(flaw: Option<Flaw>, mut tries: impl Iterator<Item = u64>) -> Option<u6
         let mut random = Random::new(seed);
         let mut scenario = random.scenario(entry, 3..=5);
         let calm = run(&scenario, flaw);
-        random.add_faults(&mut scenario, &calm, entry.ops);
+        random.add_faults(&mut scenario, &calm, entry.info.ops);
         let old = run(&scenario, flaw);
-        let edited = random.edit(&scenario, &old, entry.ops);
+        let edited = random.edit(&scenario, &old, entry.info.ops);
         let new = run(&edited, flaw);
         let cone =
             Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit of the script");

@@ -45,7 +45,7 @@ fn one(entry: &ProtocolEntry, servers: std::ops::RangeInclusive<u64>, seed: u64,
     let calm = random.scenario(entry, servers);
     let mut scenario = calm.clone();
     let calm = run(&calm);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     random.add_model_deeds(&mut scenario, &*calm, false);
     offered::add_entries(seed, &mut scenario);
     let old = run(&scenario);
@@ -65,7 +65,7 @@ fn one(entry: &ProtocolEntry, servers: std::ops::RangeInclusive<u64>, seed: u64,
         *census.acted.entry(kind(&fault.action)).or_default() += 1;
     }
 
-    let edited = random.edit(&scenario, &*old, entry.ops);
+    let edited = random.edit(&scenario, &*old, entry.info.ops);
     let new = run(&edited);
     let share = assert_kept(broken, &*old, &*new);
     *census.cones.entry(share).or_default() += 1;

@@ -154,13 +154,13 @@ fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
         chance::add_settings(seed, &mut scenario);
     }
     let calm = from_beginning(entry, &scenario);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     let mut run = from_beginning(entry, &scenario);
     let mut chance = seed;
     for turn in 0..3 {
         let mut edited = match turn {
             2 => random.model_edit(&scenario, &*run),
-            _ => random.edit(&scenario, &*run, entry.ops),
+            _ => random.edit(&scenario, &*run, entry.info.ops),
         };
         if turn == 0 {
             offered::add_entries(seed, &mut edited);
@@ -234,10 +234,10 @@ fn caught(bug: ReuseBug, edits: u64) -> Option<u64> {
         let mut random = Random::new(seed);
         let mut scenario = scenario(entry, seed, &mut random);
         let calm = from_beginning(entry, &scenario);
-        random.add_faults(&mut scenario, &*calm, entry.ops);
+        random.add_faults(&mut scenario, &*calm, entry.info.ops);
         let mut run = Run::<Raft>::start(scenario.clone()).expect("random scenarios are valid");
         run.run_until(scenario.until, 1_000_000);
-        let edited = random.edit(&scenario, &run, entry.ops);
+        let edited = random.edit(&scenario, &run, entry.info.ops);
         let Some(again) = run.resumed_wrongly(&edited, bug) else { return false };
         let again = whole(Box::new(again));
         difference(&*from_beginning(entry, &edited), &*again, &mut seed.clone()).is_some()

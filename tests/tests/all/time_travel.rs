@@ -21,7 +21,7 @@ fn scenario<P: Protocol>(seed: u64) -> Scenario {
     let mut scenario = random.scenario(entry, 3..=5);
     chance::add_settings(seed, &mut scenario);
     let calm = whole(begin(entry, &scenario));
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     offered::add_entries(seed, &mut scenario);
     scenario
 }
@@ -83,7 +83,7 @@ fn slow_steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes
 fn sweep_every_protocol_shows_a_node_between_two_writes() {
     let mut writes = 0;
     for entry in sample(lightcone_protocols::all()) {
-        let examples = (entry.examples)().into_iter().map(|(_, scenario)| scenario);
+        let examples = (entry.info.examples)().into_iter().map(|(_, scenario)| scenario);
         for mut scenario in examples.chain([(entry.scenario)(None)]) {
             for node in scenario.node_set().iter() {
                 scenario.push(Ns::ZERO, Action::SlowDisk { node, write: Some(Latency::Constant(Ns::ms(1))) });

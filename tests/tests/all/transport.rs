@@ -26,7 +26,7 @@ fn random(entry: &ProtocolEntry, seed: u64) -> (Random, Scenario) {
     }
     scenario.network.loss_ppm += 50_000 * (seed % 3) as u32;
     let calm = run(&scenario);
-    random.add_faults(&mut scenario, &*calm, entry.ops);
+    random.add_faults(&mut scenario, &*calm, entry.info.ops);
     (random, scenario)
 }
 
@@ -43,7 +43,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     let old = run(&scenario);
     let edited = match seed % 3 {
         0 => random.model_edit(&scenario, &*old),
-        _ => random.edit(&scenario, &*old, entry.ops),
+        _ => random.edit(&scenario, &*old, entry.info.ops),
     };
     let new = run(&edited);
     let share = assert_kept(law_of(entry), &*old, &*new);

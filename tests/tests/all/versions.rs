@@ -25,7 +25,7 @@ fn survey(name: &str, set: &[(&str, Value)], scenarios: u64) {
         calm.workload.clients += if set.is_empty() { 0 } else { 3 };
         calm.params.extend(set.iter().map(|(name, value)| ((*name).to_owned(), value.clone())));
         let mut scenario = calm.clone();
-        random.add_faults(&mut scenario, &*run(&calm), entry.ops);
+        random.add_faults(&mut scenario, &*run(&calm), entry.info.ops);
         let old = run(&scenario);
         let violations = old.trace().violations();
         assert!(
@@ -38,7 +38,7 @@ fn survey(name: &str, set: &[(&str, Value)], scenarios: u64) {
         answered += u64::from(old.trace().ops().any(|op| op.returned.is_some()));
         faults += scenario.script.iter().filter(|fault| old.trace().has_acted(fault.id)).count();
 
-        let edited = random.edit(&scenario, &*old, entry.ops);
+        let edited = random.edit(&scenario, &*old, entry.info.ops);
         let new = run(&edited);
         let share = assert_kept(broken, &*old, &*new);
         *cones.entry(share).or_default() += 1;

@@ -26,7 +26,7 @@ pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
         return Vec::new();
     }
 
-    let declared = protocol(&scenario.protocol).map(|entry| entry.buttons()).unwrap_or_default();
+    let declared = protocol(&scenario.protocol).map(|entry| entry.info.buttons).unwrap_or_default();
     if !declared.is_empty() {
         return declared.iter().map(|&op| Verb { name: verb_of(op), template: op.to_owned() }).collect();
     }
@@ -82,7 +82,7 @@ pub fn suggestions(scenario: &Scenario) -> Vec<String> {
 
 /// The protocol's sample operations. A program has none, because its workload names its operations.
 fn samples(scenario: &Scenario) -> &'static [&'static str] {
-    protocol(&scenario.protocol).filter(|entry| !entry.is_program()).map_or(&[], |entry| entry.ops)
+    protocol(&scenario.protocol).filter(|entry| !entry.is_program()).map_or(&[], |entry| entry.info.ops)
 }
 
 fn name_of(scenario: &Scenario, op: &str) -> String {
@@ -150,7 +150,7 @@ impl Verb {
         *key = last.split(' ').nth(1)?;
 
         let template = words.join(" ");
-        (protocol(&scenario.protocol)?.check_op)(&fill_template(&template, 1)).ok().map(|()| template)
+        (protocol(&scenario.protocol)?.check_op)(&fill_template(&template, 1)).ok().map(|_| template)
     }
 }
 

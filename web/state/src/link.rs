@@ -48,7 +48,7 @@ impl Names for LoadedProtocols {
 
     fn fit(&self, scenario: &mut Scenario) {
         if let Some(entry) = protocol(&scenario.protocol) {
-            (entry.fit)(scenario);
+            (entry.info.fit)(scenario);
         }
     }
 
@@ -83,7 +83,7 @@ pub fn from_file(text: &str) -> Result<Document, String> {
     let mut document = require_known_protocol(document)?;
     if let Some(entry) = protocol(&document.scenario.protocol).filter(|_| chunk::is_here(&document.scenario))
     {
-        (entry.fit)(&mut document.scenario);
+        (entry.info.fit)(&mut document.scenario);
         named.resolve(&mut document.scenario, entry).map_err(|bad| bad.to_string())?;
     }
     Ok(document)

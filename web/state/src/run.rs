@@ -57,7 +57,7 @@ pub fn is_program(scenario: &Scenario) -> bool {
 /// Fills in the values that follow from a scenario's parameters, such as the number of servers.
 pub fn fitted(mut scenario: Scenario) -> Scenario {
     if let Some(entry) = protocol(&scenario.protocol) {
-        (entry.fit)(&mut scenario);
+        (entry.info.fit)(&mut scenario);
     }
     scenario
 }

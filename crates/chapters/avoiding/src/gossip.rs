@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::protocol::{Ctx, Event, Protocol, View};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Ctx, Event, Protocol, View};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
@@ -21,19 +21,17 @@ impl Protocol for Gossip {
     type Ret = &'static str;
     const NAME: &'static str = "gossip";
     const TITLE: &'static str = "Gossip";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "A rumour spreads at random, until everybody has heard it";
-    const OPS: &'static [&'static str] = &["it's spring"];
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        scenario: Some(Self::scenario),
+        ops: &["it's spring"],
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_pictures();
 
     fn new(_: Self::Params, _: Nodes) -> Result<Gossip, String> {
         Ok(Gossip)
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario::new(Self::NAME, nodes.unwrap_or(6));
-        scenario.workload.every = Ns::s(3); // The client starts a rumour every three seconds.
-        scenario.workload.ops = vec![WeightedOp { op: "rumour {n}".to_owned(), weight: 1 }];
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Gossip>) -> Self::State {
@@ -74,12 +72,23 @@ impl Protocol for Gossip {
         }
     }
 
-    fn view(&self, heard: &Self::State, (): &()) -> View {
-        heard.iter().fold(View::default(), |view, rumour| view.field("heard", rumour))
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Gossip>>> {
         vec![Box::new(Truth::default())]
+    }
+}
+
+impl Gossip {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario::new(Self::NAME, nodes.unwrap_or(6));
+        scenario.workload.every = Ns::s(3); // The client starts a rumour every three seconds.
+        scenario.workload.ops = vec![WeightedOp { op: "rumour {n}".to_owned(), weight: 1 }];
+        scenario
+    }
+}
+
+impl Pictures for Gossip {
+    fn view(&self, heard: &BTreeSet<String>, (): &()) -> View {
+        heard.iter().fold(View::default(), |view, rumour| view.field("heard", rumour))
     }
 }
 

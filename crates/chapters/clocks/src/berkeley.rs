@@ -14,7 +14,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Latency, Scenario};
 use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::time::{LocalNs, Ns};
@@ -111,10 +111,13 @@ impl Protocol for Berkeley {
     const TITLE: &'static str = "Berkeley algorithm";
     const SUMMARY: &'static str =
         "Clocks agree without a time server: a master averages them, ignores outliers, and corrects all";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["time"];
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        ops: &["time"],
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Berkeley, String> {
         let hour = Ns::s(3_600);
@@ -128,23 +131,6 @@ impl Protocol for Berkeley {
             return Err("there must be a master, A, and another node at least".to_owned());
         }
         Ok(Berkeley { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
-        scenario.workload.clients = 0;
-        scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
-        // The last node's clock is an outlier.
-        for node in (1..scenario.nodes).map(NodeId::server) {
-            let is_last = node.number() + 1 == scenario.nodes;
-            let offset = match node.number() % 2 {
-                _ if is_last => 2_000_000_000,
-                1 => 60_000_000,
-                _ => -30_000_000,
-            };
-            scenario.clocks.insert(node, ClockSpec { offset, ..ClockSpec::default() });
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Berkeley>) -> State {
@@ -211,6 +197,37 @@ impl Protocol for Berkeley {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Berkeley>>> {
+        vec![Box::new(Agreement::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(Hazards::of(&[Hazard::Skew, Hazard::Duplicate, Hazard::Loss, Hazard::Crash]))
+    }
+}
+
+impl Words for Berkeley {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_) => ("ask", "clock?".to_owned(), "What does your clock show?".to_owned()),
+            Msg::Clock(_, clock) => ("clock", ms(*clock), format!("My clock shows {}.", ms(*clock))),
+            Msg::Adjust(_, by, _) => {
+                ("adjust", signed(*by), format!("Correct your clock by {}.", signed(*by)))
+            }
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Period => "next round",
+            Timer::Wait => "end of the round",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Berkeley {
     fn status(&self, state: &State, _: &u32) -> Status {
         match state {
             // Only the master has a round in progress or a list of averaged nodes.
@@ -252,36 +269,26 @@ impl Protocol for Berkeley {
             Picture::set("heard", heard),
         ]
     }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Ask(_) => ("ask", "clock?".to_owned(), "What does your clock show?".to_owned()),
-            Msg::Clock(_, clock) => ("clock", ms(*clock), format!("My clock shows {}.", ms(*clock))),
-            Msg::Adjust(_, by, _) => {
-                ("adjust", signed(*by), format!("Correct your clock by {}.", signed(*by)))
-            }
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Period => "next round",
-            Timer::Wait => "end of the round",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Berkeley>>> {
-        vec![Box::new(Agreement::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants(Hazards::of(&[Hazard::Skew, Hazard::Duplicate, Hazard::Loss, Hazard::Crash]))
-    }
 }
 
 impl Berkeley {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.workload.clients = 0;
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
+        // The last node's clock is an outlier.
+        for node in (1..scenario.nodes).map(NodeId::server) {
+            let is_last = node.number() + 1 == scenario.nodes;
+            let offset = match node.number() % 2 {
+                _ if is_last => 2_000_000_000,
+                1 => 60_000_000,
+                _ => -30_000_000,
+            };
+            scenario.clocks.insert(node, ClockSpec { offset, ..ClockSpec::default() });
+        }
+        scenario
+    }
+
     fn begin(&self, state: &mut State, ctx: &mut Ctx<'_, Berkeley>) {
         ctx.persist(|round| *round += 1);
         state.rounds = *ctx.stable();

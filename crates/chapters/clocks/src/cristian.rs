@@ -13,7 +13,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
@@ -115,12 +115,15 @@ impl Protocol for Cristian {
     const TITLE: &'static str = "Cristian's algorithm";
     const SUMMARY: &'static str =
         "Nodes set their clocks by a time server, and half the round trip bounds their error";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &[crate::TRUE_TIME_AXIS];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("{} ms", "time: {} ms")];
-    const OPS: &'static [&'static str] = &["time"];
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        opens_with: &[crate::TRUE_TIME_AXIS],
+        ops: &["time"],
+        spoken: &[("{} ms", "time: {} ms")],
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Cristian, String> {
         if params.period < Ns::ms(1) || params.period > Ns::s(3_600) {
@@ -136,24 +139,6 @@ impl Protocol for Cristian {
             return Err("there must be a time server, A, and another node at least".to_owned());
         }
         Ok(Cristian { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 0;
-        scenario.network.latency = Latency::Constant(Ns::ms(20));
-        for node in (1..scenario.nodes).map(NodeId::server) {
-            let (offset, drift_ppm) =
-                if node.number() % 2 == 1 { (150_000_000, 0) } else { (-100_000_000, 100) };
-            scenario.clocks.insert(node, ClockSpec { offset, drift_ppm, ..ClockSpec::default() });
-            // Give every second node a return path that is slower than its outbound path.
-            if node.number() % 2 == 0 {
-                let latency = Some(Latency::Constant(Ns::ms(80)));
-                let back = LinkSpec::usual(TIME_SERVER, node);
-                scenario.network.links.push(LinkSpec { latency, ..back });
-            }
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Cristian>) -> State {
@@ -200,6 +185,37 @@ impl Protocol for Cristian {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Cristian>>> {
+        vec![Box::new(Accuracy::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]);
+        Promises::invariants(under).time_server(NodeId::server(0)).skew(Ns::s(3_600))
+    }
+}
+
+impl Words for Cristian {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_) => ("ask", "time?".to_owned(), "What time is it?".to_owned()),
+            Msg::Time(_, time) => {
+                ("time", ms(*time), format!("My clock showed {} when your question arrived.", ms(*time)))
+            }
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Period => "time to ask",
+            Timer::Patience => "no answer",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Cristian {
     fn status(&self, state: &State, _: &u32) -> Status {
         let role = match (state.question, state.syncs) {
             (0, _) => "time server",
@@ -236,36 +252,27 @@ impl Protocol for Cristian {
         });
         [Picture::new("clock", Form::Clock)].into_iter().chain(error).collect()
     }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Ask(_) => ("ask", "time?".to_owned(), "What time is it?".to_owned()),
-            Msg::Time(_, time) => {
-                ("time", ms(*time), format!("My clock showed {} when your question arrived.", ms(*time)))
-            }
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Period => "time to ask",
-            Timer::Patience => "no answer",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Cristian>>> {
-        vec![Box::new(Accuracy::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]);
-        Promises::invariants(under).time_server(NodeId::server(0)).skew(Ns::s(3_600))
-    }
 }
 
 impl Cristian {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 0;
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        for node in (1..scenario.nodes).map(NodeId::server) {
+            let (offset, drift_ppm) =
+                if node.number() % 2 == 1 { (150_000_000, 0) } else { (-100_000_000, 100) };
+            scenario.clocks.insert(node, ClockSpec { offset, drift_ppm, ..ClockSpec::default() });
+            // Give every second node a return path that is slower than its outbound path.
+            if node.number() % 2 == 0 {
+                let latency = Some(Latency::Constant(Ns::ms(80)));
+                let back = LinkSpec::usual(TIME_SERVER, node);
+                scenario.network.links.push(LinkSpec { latency, ..back });
+            }
+        }
+        scenario
+    }
+
     fn ask(&self, state: &mut State, ctx: &mut Ctx<'_, Cristian>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} asks {TIME_SERVER} for the time, and starts to measure the round trip."));

@@ -13,7 +13,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, 
     Awaited, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words,
 };
 use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
@@ -98,10 +98,13 @@ impl Protocol for LastWriteWins {
     const TITLE: &'static str = "Last write wins";
     const SUMMARY: &'static str =
         "Replicas settle conflicts by wall-clock timestamps, so a wrong clock can silently lose a write";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put x 2", "get x"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, _: Nodes) -> Result<LastWriteWins, String> {
         match params.gossip {
@@ -110,19 +113,6 @@ impl Protocol for LastWriteWins {
             }
             _ => Ok(LastWriteWins { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(300);
-        scenario.workload.ops = vec![
-            WeightedOp { op: "put x {c}{n}".to_owned(), weight: 2 },
-            WeightedOp { op: "get x".to_owned(), weight: 1 },
-        ];
-        let node = NodeId::server(0);
-        scenario.clocks.insert(node, ClockSpec { offset: 400_000_000, ..ClockSpec::default() });
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, LastWriteWins>) -> State {
@@ -140,6 +130,47 @@ impl Protocol for LastWriteWins {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<LastWriteWins>>> {
+        vec![Box::new(LaterWriteKept::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]))
+            .option(&["never_before=true"])
+    }
+}
+
+impl Words for LastWriteWins {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {}.", call_words::<Self>(op))),
+            Msg::Ok(_, stamp) => {
+                ("ok", "ok".to_owned(), format!("Your write has the timestamp {}.", whole_ms(stamp.0)))
+            }
+            Msg::Value(_, value) => {
+                let value = value.as_deref().unwrap_or("nil");
+                ("value", value.to_owned(), format!("It is {value}."))
+            }
+            Msg::Write(key, (stamp, value)) => (
+                "write",
+                format!("{key}={value}"),
+                format!("{key}={value} was written, with the timestamp {}.", whole_ms(stamp.0)),
+            ),
+            Msg::All(all) => ("all", "all".to_owned(), format!("These are all my registers: {}.", all.len())),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }
+    }
+
+    fn awaited(&self, (): &()) -> Option<Awaited> {
+        Some(Awaited::Answers)
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "gossip, or no answer".to_owned()
+    }
+}
+
+impl Pictures for LastWriteWins {
     fn status(&self, state: &State, _: &Disk) -> Status {
         let role = if matches!(state, State::Replica(_)) { "replica" } else { "client" };
         Status { role, weight: Weight::Thin, epoch: None }
@@ -171,46 +202,22 @@ impl Protocol for LastWriteWins {
         };
         vec![Picture::set("store", disk.registers.iter().map(register)), Picture::new("clock", Form::Clock)]
     }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {}.", call_words::<Self>(op))),
-            Msg::Ok(_, stamp) => {
-                ("ok", "ok".to_owned(), format!("Your write has the timestamp {}.", whole_ms(stamp.0)))
-            }
-            Msg::Value(_, value) => {
-                let value = value.as_deref().unwrap_or("nil");
-                ("value", value.to_owned(), format!("It is {value}."))
-            }
-            Msg::Write(key, (stamp, value)) => (
-                "write",
-                format!("{key}={value}"),
-                format!("{key}={value} was written, with the timestamp {}.", whole_ms(stamp.0)),
-            ),
-            Msg::All(all) => ("all", "all".to_owned(), format!("These are all my registers: {}.", all.len())),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }
-    }
-
-    fn awaited(&self, (): &()) -> Option<Awaited> {
-        Some(Awaited::Answers)
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "gossip, or no answer".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<LastWriteWins>>> {
-        vec![Box::new(LaterWriteKept::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants(Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]))
-            .option(&["never_before=true"])
-    }
 }
 
 impl LastWriteWins {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(300);
+        scenario.workload.ops = vec![
+            WeightedOp { op: "put x {c}{n}".to_owned(), weight: 2 },
+            WeightedOp { op: "get x".to_owned(), weight: 1 },
+        ];
+        let node = NodeId::server(0);
+        scenario.clocks.insert(node, ClockSpec { offset: 400_000_000, ..ClockSpec::default() });
+        scenario
+    }
+
     fn on_replica(
         &self,
         dropped: &mut u32,

@@ -13,7 +13,7 @@ pub mod stopwatch;
 pub mod truetime;
 pub mod versions;
 
-/// A setting for `Protocol::OPENS_WITH`, where durations are the lesson.
+/// A setting for `Info::opens_with`, where durations are the lesson.
 const TRUE_TIME_AXIS: &str = r#"view.scale="true""#;
 
 lightcone_kit::chapter! {

@@ -15,7 +15,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
@@ -112,28 +112,21 @@ impl Protocol for Stopwatch {
     const TITLE: &'static str = "Stopwatch";
     const SUMMARY: &'static str =
         "A DNS resolver times its queries: durations need a monotonic clock, not the wall clock";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &[crate::TRUE_TIME_AXIS];
-    const OPS: &'static [&'static str] = &["resolve example.org"];
-    const BUTTONS: &'static [&'static str] = &["resolve name{n}.org"];
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        opens_with: &[crate::TRUE_TIME_AXIS],
+        ops: &["resolve example.org"],
+        buttons: &["resolve name{n}.org"],
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Stopwatch, String> {
         match nodes.servers {
             2.. => Ok(Stopwatch { params }),
             _ => Err("there must be a resolver, A, and a name server at least".to_owned()),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(20));
-        scenario.workload.every = Ns::ms(100);
-        scenario.workload.ops = vec![WeightedOp { op: "resolve name{n}.org".to_owned(), weight: 1 }];
-        // A leap second sets the resolver's clock back while a query is in flight.
-        scenario.push(Ns::ms(1_480), Action::clock(RESOLVER, Some(-1_000_000_000), None));
-        scenario
     }
 
     fn boot(&self, _: &mut Ctx<'_, Stopwatch>) -> State {
@@ -178,6 +171,38 @@ impl Protocol for Stopwatch {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Stopwatch>>> {
+        vec![Box::new(NoNegativeDuration::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        let jumps: &[Hazard] = if self.params.clock == Measure::Wall { &[Hazard::Jump] } else { &[] };
+        let under = (self.params.core_lag == Ns::ZERO).then_some(Hazards::ASYNCHRONOUS.without(jumps));
+        Promises::invariants(under).option(&["clock=monotonic"])
+    }
+}
+
+impl Words for Stopwatch {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Resolve(_) => {
+                ("resolve", "name?".to_owned(), "What is the address of this name?".to_owned())
+            }
+            Msg::Query(_) => ("query", "query".to_owned(), "What is the address of this name?".to_owned()),
+            Msg::Answer(_) => ("answer", "answer".to_owned(), "Here is the answer.".to_owned()),
+            Msg::Resolved(_, ret) => {
+                ("resolved", ret.to_string(), format!("The result of your lookup: {ret}."))
+            }
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "no answer".to_owned()
+    }
+}
+
+impl Pictures for Stopwatch {
     fn status(&self, state: &State, (): &()) -> Status {
         let weight = if state.asked.is_empty() { Weight::Thin } else { Weight::Thick };
         let role = match state {
@@ -203,25 +228,9 @@ impl Protocol for Stopwatch {
         let measured = (state.measured > 0).then(|| Item::new(ms(state.last)));
         vec![Picture::new("clock", Form::Clock), Picture::set("measured", measured)]
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Resolve(_) => {
-                ("resolve", "name?".to_owned(), "What is the address of this name?".to_owned())
-            }
-            Msg::Query(_) => ("query", "query".to_owned(), "What is the address of this name?".to_owned()),
-            Msg::Answer(_) => ("answer", "answer".to_owned(), "Here is the answer.".to_owned()),
-            Msg::Resolved(_, ret) => {
-                ("resolved", ret.to_string(), format!("The result of your lookup: {ret}."))
-            }
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "no answer".to_owned()
-    }
-
+impl Measures for Stopwatch {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(match ret {
             Ret::Took(_) => call::Answer::value(ret),
@@ -229,19 +238,19 @@ impl Protocol for Stopwatch {
             Ret::Silence => CallStatus::Unknown.into(),
         })
     }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Stopwatch>>> {
-        vec![Box::new(NoNegativeDuration::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        let jumps: &[Hazard] = if self.params.clock == Measure::Wall { &[Hazard::Jump] } else { &[] };
-        let under = (self.params.core_lag == Ns::ZERO).then_some(Hazards::ASYNCHRONOUS.without(jumps));
-        Promises::invariants(under).option(&["clock=monotonic"])
-    }
 }
 
 impl Stopwatch {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        scenario.workload.every = Ns::ms(100);
+        scenario.workload.ops = vec![WeightedOp { op: "resolve name{n}.org".to_owned(), weight: 1 }];
+        // A leap second sets the resolver's clock back while a query is in flight.
+        scenario.push(Ns::ms(1_480), Action::clock(RESOLVER, Some(-1_000_000_000), None));
+        scenario
+    }
+
     fn next(&self, state: &mut State, ctx: &mut Ctx<'_, Stopwatch>) {
         if let Some(id) = state.calls.start_next().map(|call| call.id) {
             ctx.note(|| format!("{} asks the resolver {RESOLVER} to look the name up.", id.client));

@@ -22,7 +22,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::{LocalNs, Ns};
@@ -128,28 +128,16 @@ impl Protocol for TrueTime {
     const TITLE: &'static str = "TrueTime";
     const SUMMARY: &'static str =
         "Spanner's servers order transactions by clocks alone, and wait out the clocks' uncertainty";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["commit T1", "commit T2"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["commit T1", "commit T2"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, _: Nodes) -> Result<TrueTime, String> {
         Ok(TrueTime { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(100);
-        scenario.workload.ops = vec![WeightedOp { op: "commit T{c}.{n}".to_owned(), weight: 1 }];
-        for node in (0..scenario.nodes).map(NodeId::server) {
-            // One clock is fast, one slow and one exact. All are within their uncertainty.
-            let offset = [30_000_000, -30_000_000, 0][usize::from(node.number() % 3)];
-            scenario
-                .clocks
-                .insert(node, ClockSpec { offset, uncertainty: Ns::ms(40), ..ClockSpec::default() });
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, TrueTime>) -> State {
@@ -171,6 +159,43 @@ impl Protocol for TrueTime {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<TrueTime>>> {
+        vec![Box::new(ExternalConsistency::default()), Box::new(HonestBound::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        let under = hunted::LEASES.without(&[Hazard::Skew, Hazard::Jump]);
+        // A monitor sees a step only after its disk write completes. With a slow disk, true time may by then have left
+        // the `TT.now()` interval that the step read.
+        Promises::invariants(under).invariant("honest bound", under.without(&[Hazard::SlowDisk]))
+    }
+}
+
+impl Words for TrueTime {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Commit(_, Commit(name)) => {
+                ("commit", format!("{name}?"), format!("I want to commit {name}."))
+            }
+            Msg::Committed(_, Commit(name), s) => (
+                "committed",
+                format!("{name} {s}"),
+                format!("{name} is committed, with the timestamp {}.", ms(s.0)),
+            ),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::CommitWait => "commit wait",
+            Timer::Patience => "no answer",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for TrueTime {
     fn status(&self, state: &State, _: &Disk) -> Status {
         match state {
             State::Server(server) if !server.waiting.is_empty() => {
@@ -213,42 +238,24 @@ impl Protocol for TrueTime {
         }
         pictures
     }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Commit(_, Commit(name)) => {
-                ("commit", format!("{name}?"), format!("I want to commit {name}."))
-            }
-            Msg::Committed(_, Commit(name), s) => (
-                "committed",
-                format!("{name} {s}"),
-                format!("{name} is committed, with the timestamp {}.", ms(s.0)),
-            ),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::CommitWait => "commit wait",
-            Timer::Patience => "no answer",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<TrueTime>>> {
-        vec![Box::new(ExternalConsistency::default()), Box::new(HonestBound::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        let under = hunted::LEASES.without(&[Hazard::Skew, Hazard::Jump]);
-        // A monitor sees a step only after its disk write completes. With a slow disk, true time may by then have left
-        // the `TT.now()` interval that the step read.
-        Promises::invariants(under).invariant("honest bound", under.without(&[Hazard::SlowDisk]))
-    }
 }
 
 impl TrueTime {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(100);
+        scenario.workload.ops = vec![WeightedOp { op: "commit T{c}.{n}".to_owned(), weight: 1 }];
+        for node in (0..scenario.nodes).map(NodeId::server) {
+            // One clock is fast, one slow and one exact. All are within their uncertainty.
+            let offset = [30_000_000, -30_000_000, 0][usize::from(node.number() % 3)];
+            scenario
+                .clocks
+                .insert(node, ClockSpec { offset, uncertainty: Ns::ms(40), ..ClockSpec::default() });
+        }
+        scenario
+    }
+
     fn serve(&self, server: &mut Server, event: Event<'_, TrueTime>, ctx: &mut Ctx<'_, TrueTime>) {
         let me = ctx.me();
         let (earliest, latest) = ctx.interval();

@@ -26,7 +26,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::sort;
@@ -94,6 +94,17 @@ pub struct Process {
 }
 
 impl BenOr {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 0;
+        if nodes.is_some_and(|nodes| nodes < 3) {
+            // The default inputs need three processes.
+            let fewer = "01"[..usize::from(nodes.unwrap_or(0).min(2))].to_owned();
+            scenario.params.insert("inputs".to_owned(), fewer.into());
+        }
+        scenario
+    }
+
     fn input(&self, node: NodeId) -> u8 {
         let digit = self.params.inputs.as_bytes().get(usize::from(node.number()));
         u8::from(digit == Some(&b'1'))
@@ -265,13 +276,16 @@ impl Protocol for BenOr {
     type Ret = &'static str;
     const NAME: &'static str = "benor";
     const TITLE: &'static str = "Ben-Or's consensus";
-    const EPOCH: &'static str = "value";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Lets processes agree on 0 or 1 with no leader and no timeout, by flipping coins to break ties";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        scenario: Some(Self::scenario),
+        epoch: "value",
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<BenOr, String> {
         if let Some(wrong) = params.inputs.chars().find(|digit| !matches!(digit, '0' | '1')) {
@@ -281,17 +295,6 @@ impl Protocol for BenOr {
             return Err(format!("there are {} inputs for {} processes", params.inputs.len(), nodes.servers));
         }
         Ok(BenOr { params, servers: nodes.servers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 0;
-        if nodes.is_some_and(|nodes| nodes < 3) {
-            // The default inputs need three processes.
-            let fewer = "01"[..usize::from(nodes.unwrap_or(0).min(2))].to_owned();
-            scenario.params.insert("inputs".to_owned(), fewer.into());
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, BenOr>) -> Process {
@@ -355,6 +358,41 @@ impl Protocol for BenOr {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<BenOr>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["inputs=011", "inputs=111", "inputs=010"])
+    }
+}
+
+impl Words for BenOr {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let round = msg.round;
+        let (kind, label, sentence) = match (msg.phase, msg.value) {
+            (Phase::Propose, None) => {
+                ("proposal", format!("proposal {round}: –"), format!("In round {round}, I propose nothing."))
+            }
+            (Phase::Propose, Some(value)) => (
+                "proposal",
+                format!("proposal {round}: {value}!"),
+                format!("In round {round}, I propose {value}."),
+            ),
+            (Phase::Report, value) => {
+                let value = value.unwrap_or(0);
+                (
+                    "report",
+                    format!("report {round}: {value}"),
+                    format!("In round {round}, my value is {value}."),
+                )
+            }
+        };
+        MsgView { kind, label, sentence, epoch: msg.value.map(u64::from), routine: false }
+    }
+}
+
+impl Pictures for BenOr {
     fn status(&self, process: &Process, _: &bool) -> Status {
         let (role, weight) = match (process.decision, process.is_out) {
             (Some(_), _) => ("decided", Weight::Thick),
@@ -384,37 +422,6 @@ impl Protocol for BenOr {
             }
         };
         vec![Picture::value("value", item).of_epoch(u64::from(value))]
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let round = msg.round;
-        let (kind, label, sentence) = match (msg.phase, msg.value) {
-            (Phase::Propose, None) => {
-                ("proposal", format!("proposal {round}: –"), format!("In round {round}, I propose nothing."))
-            }
-            (Phase::Propose, Some(value)) => (
-                "proposal",
-                format!("proposal {round}: {value}!"),
-                format!("In round {round}, I propose {value}."),
-            ),
-            (Phase::Report, value) => {
-                let value = value.unwrap_or(0);
-                (
-                    "report",
-                    format!("report {round}: {value}"),
-                    format!("In round {round}, my value is {value}."),
-                )
-            }
-        };
-        MsgView { kind, label, sentence, epoch: msg.value.map(u64::from), routine: false }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<BenOr>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default().option(&["inputs=011", "inputs=111", "inputs=010"])
     }
 }
 

@@ -36,7 +36,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::{Map, Set};
@@ -123,6 +123,23 @@ pub enum Timer {
 }
 
 impl Humming {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.workload.every = Ns::ms(500);
+        scenario.workload.ops = vec![WeightedOp { op: "chain".to_owned(), weight: 1 }];
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut cut = Humming::scenario(None);
+        let servers: Vec<NodeId> = (0..5).map(NodeId::server).collect_vec();
+        let groups = vec![servers[..2].to_vec(), servers[2..].to_vec()];
+        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::s(2)), one_way: false });
+        let mut available = cut.clone();
+        available.params.insert("mode".to_owned(), "available".into());
+        vec![("Consistent mode: a minority has no chain", cut), ("Available mode: two chains", available)]
+    }
+
     /// Evaluates the answers to the last poll, writes a projection if needed, and polls again.
     fn look(&self, answers: &mut Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
         let me = ctx.me();
@@ -269,12 +286,16 @@ impl Protocol for Humming {
     type Ret = String;
     const NAME: &'static str = "humming";
     const TITLE: &'static str = "Humming Consensus";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Agrees on a chain's members without a leader or a vote: servers rewrite the list until all copies match";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["chain"];
-    const BUTTONS: &'static [&'static str] = &["chain"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        ops: &["chain"],
+        buttons: &["chain"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Humming, String> {
         if nodes.servers == 0 {
@@ -284,23 +305,6 @@ impl Protocol for Humming {
             return Err(format!("`every` is {}; it must be from {} to an hour", params.every, Ns::ms(1)));
         }
         Ok(Humming { params, servers: nodes.servers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
-        scenario.workload.every = Ns::ms(500);
-        scenario.workload.ops = vec![WeightedOp { op: "chain".to_owned(), weight: 1 }];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut cut = Humming::scenario(None);
-        let servers: Vec<NodeId> = (0..5).map(NodeId::server).collect_vec();
-        let groups = vec![servers[..2].to_vec(), servers[2..].to_vec()];
-        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::s(2)), one_way: false });
-        let mut available = cut.clone();
-        available.params.insert("mode".to_owned(), "available".into());
-        vec![("Consistent mode: a minority has no chain", cut), ("Available mode: two chains", available)]
     }
 
     fn disk(&self, node: NodeId) -> Disk {
@@ -353,36 +357,18 @@ impl Protocol for Humming {
         }
     }
 
-    fn status(&self, state: &State, disk: &Disk) -> Status {
-        let (role, weight) = match state {
-            State::Client(_) => return Status { role: "client", weight: Weight::Thin, epoch: None },
-            State::Server(_) if disk.is_in_force => ("chain", Weight::Thick),
-            State::Server(_) => ("undecided", Weight::Thin),
-        };
-        Status { role, weight, epoch: Some(disk.kept.epoch) }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Humming>>> {
+        monitors()
     }
 
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        match state {
-            State::Client(calls) => View::default().field("calls", calls.len()),
-            State::Server(answers) => {
-                let answers =
-                    answers.iter().map(|(node, kept)| format!("{node}: {}", kept.epoch)).join_or(", ", "–");
-                View::default()
-                    .durable("epoch", disk.kept.epoch)
-                    .durable("chain", &disk.kept)
-                    .durable("in force", if disk.is_in_force { "yes" } else { "no" })
-                    .field("answers", answers)
-            }
-        }
+    fn promises(&self) -> Promises {
+        let is_consistent = self.params.mode == Mode::Consistent;
+        Promises::invariants(if is_consistent { Hazards::ASYNCHRONOUS } else { Hazards::NONE })
+            .sizes(&[3, 4, 5])
     }
+}
 
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        let Some(State::Server(_)) = state else { return Vec::new() };
-        let standing = if disk.is_in_force { Standing::Firm } else { Standing::Tentative };
-        vec![Picture::value("chain", Item::new(&disk.kept).standing(standing)).of_epoch(disk.kept.epoch)]
-    }
-
+impl Words for Humming {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence, epoch) = match msg {
             Msg::Which => {
@@ -413,15 +399,37 @@ impl Protocol for Humming {
         }
         .to_owned()
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Humming>>> {
-        monitors()
+impl Pictures for Humming {
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        let (role, weight) = match state {
+            State::Client(_) => return Status { role: "client", weight: Weight::Thin, epoch: None },
+            State::Server(_) if disk.is_in_force => ("chain", Weight::Thick),
+            State::Server(_) => ("undecided", Weight::Thin),
+        };
+        Status { role, weight, epoch: Some(disk.kept.epoch) }
     }
 
-    fn promises(&self) -> Promises {
-        let is_consistent = self.params.mode == Mode::Consistent;
-        Promises::invariants(if is_consistent { Hazards::ASYNCHRONOUS } else { Hazards::NONE })
-            .sizes(&[3, 4, 5])
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        match state {
+            State::Client(calls) => View::default().field("calls", calls.len()),
+            State::Server(answers) => {
+                let answers =
+                    answers.iter().map(|(node, kept)| format!("{node}: {}", kept.epoch)).join_or(", ", "–");
+                View::default()
+                    .durable("epoch", disk.kept.epoch)
+                    .durable("chain", &disk.kept)
+                    .durable("in force", if disk.is_in_force { "yes" } else { "no" })
+                    .field("answers", answers)
+            }
+        }
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        let Some(State::Server(_)) = state else { return Vec::new() };
+        let standing = if disk.is_in_force { Standing::Firm } else { Standing::Tentative };
+        vec![Picture::value("chain", Item::new(&disk.kept).standing(standing)).of_epoch(disk.kept.epoch)]
     }
 }
 

@@ -21,7 +21,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -174,13 +174,17 @@ impl Protocol for Search {
     type Ret = Ret;
     const NAME: &'static str = "search";
     const TITLE: &'static str = "Search over shards";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Searches many shards within a deadline: if one is late, the answer is partial, or there is none";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["search consensus", "search paxos", "search the"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["search consensus", "search paxos", "search the"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Search, String> {
         if nodes.servers < 2 {
@@ -190,36 +194,6 @@ impl Protocol for Search {
             return Err("`deadline` must be from 1 ms to an hour".to_owned());
         }
         Ok(Search { params })
-    }
-
-    /// Uses long-tailed latency, which matters when one request fans out to many machines (Dean and Barroso, *The Tail
-    /// at Scale*, 2013).
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
-        scenario.network.latency = Latency::LogNormal { median: Ns::ms(20), p99: Ns::ms(120) };
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(150);
-        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
-        scenario.workload.ops = vec![op("search consensus", 2), op("search distributed", 1)];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let cut = |harvest: &str| {
-            let mut scenario = Self::scenario(None);
-            scenario.params.insert("harvest".to_owned(), harvest.into());
-            scenario.network.latency = Latency::default();
-            let alone = NodeId::server(4);
-            let rest = scenario.node_set().iter().filter(|&node| node != alone).collect_vec();
-            let groups = vec![vec![alone], rest];
-            let action = Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false };
-            scenario.push(Ns::s(1), action);
-            scenario
-        };
-        vec![
-            ("A shard is cut off: three quarters of an answer", cut("partial")),
-            ("A shard is cut off: no answer at all", cut("full")),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Search>) -> State {
@@ -251,6 +225,57 @@ impl Protocol for Search {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Search>>> {
+        vec![
+            Box::new(SearchGuarantee::new("full harvest", harvested)),
+            Box::new(SearchGuarantee::new("full yield", answered)),
+        ]
+    }
+
+    fn promises(&self) -> Promises {
+        // One shard that is late costs harvest or yield.
+        Promises::invariants(Hazards::of(&[Hazard::Duplicate, Hazard::Skew, Hazard::Jump])).latency(Ns(self
+            .params
+            .deadline
+            .0
+            / 3))
+    }
+}
+
+impl Words for Search {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_, query) => {
+                ("ask", format!("{}?", query.0), format!("Which documents have “{}”?", query.0))
+            }
+            Msg::Look(_, query) => {
+                ("look", format!("{}?", query.0), format!("Which of yours have “{}”?", query.0))
+            }
+            Msg::Hits(_, found) => {
+                ("hits", format!("{found} found"), format!("Matching documents in my shard: {found}."))
+            }
+            Msg::Answer(_, ret @ Ret::Found(shards, all, found)) => {
+                let sentence =
+                    format!("{shards} of {all} shards have answered. Matching documents: {found}.");
+                ("answer", ret.to_string(), sentence)
+            }
+            Msg::Answer(_, ret) => {
+                ("answer", ret.to_string(), "Some shards are late, and I give no partial results.".to_owned())
+            }
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Deadline(_) => "deadline",
+            Timer::Patience => "the client's patience",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Search {
     fn status(&self, state: &State, (): &()) -> Status {
         let (role, weight) = match state {
             State::Aggregator(_) => ("aggregator", Weight::Thick),
@@ -287,60 +312,15 @@ impl Protocol for Search {
             Picture::timer("deadline", self.describe_timer(&Timer::Deadline(*op))),
         ]
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Ask(_, query) => {
-                ("ask", format!("{}?", query.0), format!("Which documents have “{}”?", query.0))
-            }
-            Msg::Look(_, query) => {
-                ("look", format!("{}?", query.0), format!("Which of yours have “{}”?", query.0))
-            }
-            Msg::Hits(_, found) => {
-                ("hits", format!("{found} found"), format!("Matching documents in my shard: {found}."))
-            }
-            Msg::Answer(_, ret @ Ret::Found(shards, all, found)) => {
-                let sentence =
-                    format!("{shards} of {all} shards have answered. Matching documents: {found}.");
-                ("answer", ret.to_string(), sentence)
-            }
-            Msg::Answer(_, ret) => {
-                ("answer", ret.to_string(), "Some shards are late, and I give no partial results.".to_owned())
-            }
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Deadline(_) => "deadline",
-            Timer::Patience => "the client's patience",
-        }
-        .to_owned()
-    }
-
+impl Measures for Search {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(match *ret {
             Ret::Found(shards, all, _) => call::Answer::value(ret).covering(shards.into(), all.into()),
             Ret::Refused(..) => CallStatus::Refused.into(),
             Ret::NoAnswer => CallStatus::Unknown.into(),
         })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Search>>> {
-        vec![
-            Box::new(SearchGuarantee::new("full harvest", harvested)),
-            Box::new(SearchGuarantee::new("full yield", answered)),
-        ]
-    }
-
-    fn promises(&self) -> Promises {
-        // One shard that is late costs harvest or yield.
-        Promises::invariants(Hazards::of(&[Hazard::Duplicate, Hazard::Skew, Hazard::Jump])).latency(Ns(self
-            .params
-            .deadline
-            .0
-            / 3))
     }
 }
 
@@ -360,6 +340,36 @@ impl PartialResult {
 }
 
 impl Search {
+    /// Uses long-tailed latency, which matters when one request fans out to many machines (Dean and Barroso, *The Tail
+    /// at Scale*, 2013).
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.network.latency = Latency::LogNormal { median: Ns::ms(20), p99: Ns::ms(120) };
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(150);
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+        scenario.workload.ops = vec![op("search consensus", 2), op("search distributed", 1)];
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let cut = |harvest: &str| {
+            let mut scenario = Self::scenario(None);
+            scenario.params.insert("harvest".to_owned(), harvest.into());
+            scenario.network.latency = Latency::default();
+            let alone = NodeId::server(4);
+            let rest = scenario.node_set().iter().filter(|&node| node != alone).collect_vec();
+            let groups = vec![vec![alone], rest];
+            let action = Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false };
+            scenario.push(Ns::s(1), action);
+            scenario
+        };
+        vec![
+            ("A shard is cut off: three quarters of an answer", cut("partial")),
+            ("A shard is cut off: no answer at all", cut("full")),
+        ]
+    }
+
     fn on_aggregator(
         &self,
         searches: &mut Map<OpId, PartialResult>,

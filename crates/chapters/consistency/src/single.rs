@@ -17,7 +17,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -68,34 +68,23 @@ impl Protocol for Single {
     type Ret = Ret;
     const NAME: &'static str = "single";
     const TITLE: &'static str = "One copy";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Keeps all data on one server: no read is stale, but nobody is served while that server is away";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put x 2", "get x"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Single, String> {
         match nodes.servers {
             0 => Err("somebody must keep the copy: there is no server".to_owned()),
             _ => Ok(Single { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        register::usual_scenario(Self::NAME, nodes, 3)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut cut = Self::scenario(None);
-        let others = (1..cut.nodes).map(NodeId::server).collect_vec();
-        let groups = vec![vec![COPY], others];
-        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
-        let mut crash = Self::scenario(None);
-        crash.push(Ns::s(1), Action::Crash { node: COPY });
-        crash.push(Ns::ms(2_500), Action::Recover { node: COPY });
-        vec![("Cut off from the only copy", cut), ("The only copy is down", crash)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Single>) -> State {
@@ -130,6 +119,50 @@ impl Protocol for Single {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Single>>> {
+        vec![Box::new(NoStaleRead::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[1, 3])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Single {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        register::usual_scenario(Self::NAME, nodes, 3)
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut cut = Self::scenario(None);
+        let others = (1..cut.nodes).map(NodeId::server).collect_vec();
+        let groups = vec![vec![COPY], others];
+        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
+        let mut crash = Self::scenario(None);
+        crash.push(Ns::s(1), Action::Crash { node: COPY });
+        crash.push(Ns::ms(2_500), Action::Recover { node: COPY });
+        vec![("Cut off from the only copy", cut), ("The only copy is down", crash)]
+    }
+}
+
+impl Words for Single {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Ask(_, op) => register::describe_ask(op),
+            Msg::Answer(answer) => register::describe_answer(&answer.ret),
+        }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        register::DESCRIBE_PATIENCE.to_owned()
+    }
+}
+
+impl Pictures for Single {
     fn status(&self, state: &State, _: &Disk) -> Status {
         let (role, weight) = match state {
             State::Copy => ("copy", Weight::Thick),
@@ -160,32 +193,11 @@ impl Protocol for Single {
         let store = disk.registers.iter().map(|(key, (_, value))| Item::new(format!("{key}={value}")));
         vec![Picture::set("store", store)]
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match msg {
-            Msg::Ask(_, op) => register::describe_ask(op),
-            Msg::Answer(answer) => register::describe_answer(&answer.ret),
-        }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        register::DESCRIBE_PATIENCE.to_owned()
-    }
-
+impl Measures for Single {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Single>>> {
-        vec![Box::new(NoStaleRead::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .model("linearizable", Hazards::ASYNCHRONOUS)
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[1, 3])
-            .workload(hunted::REGISTERS)
     }
 }
 

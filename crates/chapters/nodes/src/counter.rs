@@ -19,7 +19,7 @@ use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
@@ -94,6 +94,25 @@ impl FromStr for Op {
 }
 
 impl Counter {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
+        scenario.workload.clients = 2;
+        scenario.workload.start = Ns::ms(100);
+        scenario.workload.every = Ns::ms(150);
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+        scenario.workload.ops = vec![op("add {n}", 3), op("get", 1)];
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, 1) };
+        scenario.params.insert("remembers".to_owned(), false.into());
+        let client = NodeId::client(0);
+        scenario.push(Ns::ms(100), Action::Op { client, op: Op::Add(3).to_string(), node: Some(COUNTS) });
+        scenario.push(Ns::ms(105), Action::Duplicate { message: MsgId::new(client, 1) });
+        vec![("Broken: a copy is counted again", scenario)]
+    }
+
     fn ask(&self, server: &mut Server, id: OpId, op: Op, ctx: &mut Ctx<'_, Counter>) {
         let me = ctx.me();
         let Op::Add(number) = op else {
@@ -143,35 +162,20 @@ impl Protocol for Counter {
 
     const NAME: &'static str = "counter";
     const TITLE: &'static str = "Counter";
-    const EPOCH: &'static str = "value";
     const SUMMARY: &'static str = "A server adds what clients ask it to add, one message at a time";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("get", "read")];
-    const OPS: &'static [&'static str] = &["add 3", "get"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["add 3", "get"],
+        spoken: &[("get", "read")],
+        epoch: "value",
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, _: Nodes) -> Result<Counter, String> {
         Ok(Counter { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.workload.clients = 2;
-        scenario.workload.start = Ns::ms(100);
-        scenario.workload.every = Ns::ms(150);
-        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
-        scenario.workload.ops = vec![op("add {n}", 3), op("get", 1)];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, 1) };
-        scenario.params.insert("remembers".to_owned(), false.into());
-        let client = NodeId::client(0);
-        scenario.push(Ns::ms(100), Action::Op { client, op: Op::Add(3).to_string(), node: Some(COUNTS) });
-        scenario.push(Ns::ms(105), Action::Duplicate { message: MsgId::new(client, 1) });
-        vec![("Broken: a copy is counted again", scenario)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Counter>) -> State {
@@ -222,6 +226,33 @@ impl Protocol for Counter {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Counter>>> {
+        vec![Box::new(CountedOnce::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // Nothing is persisted.
+        Promises::invariants(hunted::NO_RESTART)
+    }
+}
+
+impl Words for Counter {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match *msg {
+            Msg::Ask(_, Op::Add(number)) => ("ask", format!("add {number}"), format!("Please add {number}.")),
+            Msg::Ask(_, Op::Get) => ("ask", "get".to_owned(), "What is the count?".to_owned()),
+            Msg::Answer(_, value) => ("answer", value.to_string(), format!("The count is {value}.")),
+            Msg::Value(additions, value) => (
+                "value",
+                format!("value {value}"),
+                format!("After {additions} additions the count is {value}."),
+            ),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+}
+
+impl Pictures for Counter {
     fn status(&self, state: &State, (): &()) -> Status {
         match state {
             // Use the value as the epoch, so that the lane changes colour with the value.
@@ -245,29 +276,6 @@ impl Protocol for Counter {
     fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
         let Some(State::Server(server)) = state else { return Vec::new() };
         vec![Picture::value("value", Item::new(server.value)).of_epoch(server.value)]
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match *msg {
-            Msg::Ask(_, Op::Add(number)) => ("ask", format!("add {number}"), format!("Please add {number}.")),
-            Msg::Ask(_, Op::Get) => ("ask", "get".to_owned(), "What is the count?".to_owned()),
-            Msg::Answer(_, value) => ("answer", value.to_string(), format!("The count is {value}.")),
-            Msg::Value(additions, value) => (
-                "value",
-                format!("value {value}"),
-                format!("After {additions} additions the count is {value}."),
-            ),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Counter>>> {
-        vec![Box::new(CountedOnce::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // Nothing is persisted.
-        Promises::invariants(hunted::NO_RESTART)
     }
 }
 

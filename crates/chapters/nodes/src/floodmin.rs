@@ -11,7 +11,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, Timing};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -51,6 +51,16 @@ fn input(node: NodeId) -> u64 {
 }
 
 impl FloodMin {
+    /// Only A knows the smallest value, and it crashes partway through its first broadcast.
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(400), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.network.timing = Timing::Synchronous { round: Params::default().round };
+        scenario.workload.clients = 0;
+        let first = EventId { node: NodeId::server(0), index: 1 };
+        scenario.push(Ns::ZERO, Action::CrashInside { event: first, after: 2 });
+        scenario
+    }
+
     fn flood(&self, process: &Process, ctx: &mut Ctx<'_, FloodMin>) {
         let me = ctx.me();
         let Process { round, min: value, .. } = *process;
@@ -72,12 +82,15 @@ impl Protocol for FloodMin {
     type Ret = &'static str;
     const NAME: &'static str = "floodmin";
     const TITLE: &'static str = "FloodMin";
-    const EPOCH: &'static str = "value";
     const SUMMARY: &'static str =
         "Agreement in rounds despite crashes: each node sends all others the smallest value it knows";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        epoch: "value",
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<FloodMin, String> {
         match params {
@@ -85,16 +98,6 @@ impl Protocol for FloodMin {
             Params { round: Ns::ZERO, .. } => Err("`round` must be longer than nothing".to_owned()),
             _ => Ok(FloodMin { params, servers: nodes.servers }),
         }
-    }
-
-    /// Only A knows the smallest value, and it crashes partway through its first broadcast.
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::ms(400), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
-        scenario.network.timing = Timing::Synchronous { round: Params::default().round };
-        scenario.workload.clients = 0;
-        let first = EventId { node: NodeId::server(0), index: 1 };
-        scenario.push(Ns::ZERO, Action::CrashInside { event: first, after: 2 });
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, FloodMin>) -> Process {
@@ -171,6 +174,36 @@ impl Protocol for FloodMin {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<FloodMin>>> {
+        vec![Box::new(Agreement::default()), Box::new(Validity)]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(Hazards::of(&[Hazard::Crash, Hazard::Duplicate]))
+            .faulty(u16::try_from(self.params.rounds - 1).unwrap_or(u16::MAX))
+            .latency(self.params.round)
+            .sizes(&[3, 4, 5])
+            .option(&["rounds=3"])
+    }
+}
+
+impl Words for FloodMin {
+    fn describe(&self, msg: &Least) -> MsgView {
+        MsgView {
+            kind: "least",
+            label: msg.value.to_string(),
+            sentence: format!("In round {}, my smallest value is {}.", msg.round, msg.value),
+            epoch: Some(msg.value),
+            routine: false,
+        }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "end of round".to_owned()
+    }
+}
+
+impl Pictures for FloodMin {
     fn status(&self, process: &Process, _: &bool) -> Status {
         let (role, weight) = match (process.is_out, process.decision) {
             (true, _) => ("out", Weight::Thin),
@@ -192,32 +225,6 @@ impl Protocol for FloodMin {
             Picture::value("min", Item::new(process.min).standing(standing)).of_epoch(process.min),
             Picture::timer("round", self.describe_timer(&())),
         ]
-    }
-
-    fn describe(&self, msg: &Least) -> MsgView {
-        MsgView {
-            kind: "least",
-            label: msg.value.to_string(),
-            sentence: format!("In round {}, my smallest value is {}.", msg.round, msg.value),
-            epoch: Some(msg.value),
-            routine: false,
-        }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "end of round".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<FloodMin>>> {
-        vec![Box::new(Agreement::default()), Box::new(Validity)]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants(Hazards::of(&[Hazard::Crash, Hazard::Duplicate]))
-            .faulty(u16::try_from(self.params.rounds - 1).unwrap_or(u16::MAX))
-            .latency(self.params.round)
-            .sizes(&[3, 4, 5])
-            .option(&["rounds=3"])
     }
 }
 

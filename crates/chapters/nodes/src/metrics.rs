@@ -16,7 +16,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -90,6 +90,20 @@ pub struct Job {
 }
 
 impl Counting {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
+        scenario.names.insert(NodeId::server(0), "switch".to_owned());
+        scenario.names.insert(COLLECTOR, "collector".to_owned());
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(15) };
+        scenario.network.loss_ppm = 20_000;
+        scenario.workload.every = Ns::ms(300);
+        scenario.workload.ops = vec![
+            WeightedOp { op: "count 12 in 360ms".to_owned(), weight: 2 },
+            WeightedOp { op: "count 15 in 90ms".to_owned(), weight: 1 },
+        ];
+        scenario
+    }
+
     fn count(ctx: &mut Ctx<'_, Counting>) {
         ctx.persist(|counted| *counted += 1);
         let me = ctx.me();
@@ -157,10 +171,15 @@ impl Protocol for Counting {
     const NAME: &'static str = "metrics";
     const TITLE: &'static str = "A metric over UDP";
     const SUMMARY: &'static str = "Counts events without acknowledgements: a full queue at the switch drops some, and the count is wrong";
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("+1 ({}) [{}]", "+1 (no. {}), seq {}")];
-    const OPS: &'static [&'static str] = &["count 20 in 400ms", "count 20 in 100ms"];
-    /// Faster than the switch can pass the increments on.
-    const BUTTONS: &'static [&'static str] = &["count 12 in 60ms"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        ops: &["count 20 in 400ms", "count 20 in 100ms"],
+    // Faster than the switch can pass the increments on.
+        buttons: &["count 12 in 60ms"],
+        spoken: &[("+1 ({}) [{}]", "+1 (no. {}), seq {}")],
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: Self::Params, nodes: Nodes) -> Result<Counting, String> {
         match nodes.servers {
@@ -169,20 +188,6 @@ impl Protocol for Counting {
                 Err(format!("there are a switch (A) and a collector (B), 2 servers and not {servers}"))
             }
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.names.insert(NodeId::server(0), "switch".to_owned());
-        scenario.names.insert(COLLECTOR, "collector".to_owned());
-        scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(15) };
-        scenario.network.loss_ppm = 20_000;
-        scenario.workload.every = Ns::ms(300);
-        scenario.workload.ops = vec![
-            WeightedOp { op: "count 12 in 360ms".to_owned(), weight: 2 },
-            WeightedOp { op: "count 15 in 90ms".to_owned(), weight: 1 },
-        ];
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Counting>) -> State {
@@ -213,6 +218,28 @@ impl Protocol for Counting {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Counting>>> {
+        vec![Box::new(NotTooHigh::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // The collector counts duplicates too.
+        Promises::invariants(hunted::NO_RESTART.without(&[Hazard::Duplicate]))
+    }
+}
+
+impl Words for Counting {
+    fn describe(&self, number: &u32) -> MsgView {
+        let sentence = format!("One more. (It is number {number} of mine; the collector only adds.)");
+        MsgView { kind: "increment", label: format!("+1 ({number})"), sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, _: &u32) -> String {
+        "next increment".to_owned()
+    }
+}
+
+impl Pictures for Counting {
     fn status(&self, state: &State, _: &u32) -> Status {
         match state {
             State::Collector { .. } => Status { role: "collector", weight: Weight::Thick, epoch: None },
@@ -242,24 +269,6 @@ impl Protocol for Counting {
             Some(State::Idle) | None => return Vec::new(),
         };
         vec![Picture::value("count", Item::new(count))]
-    }
-
-    fn describe(&self, number: &u32) -> MsgView {
-        let sentence = format!("One more. (It is number {number} of mine; the collector only adds.)");
-        MsgView { kind: "increment", label: format!("+1 ({number})"), sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, _: &u32) -> String {
-        "next increment".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Counting>>> {
-        vec![Box::new(NotTooHigh::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // The collector counts duplicates too.
-        Promises::invariants(hunted::NO_RESTART.without(&[Hazard::Duplicate]))
     }
 }
 

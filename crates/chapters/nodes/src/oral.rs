@@ -20,7 +20,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, How, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -92,6 +92,15 @@ fn count(orders: impl Iterator<Item = Order>) -> (usize, usize) {
 }
 
 impl Oral {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(800), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.workload.clients = 0;
+        let (node, how) = (COMMANDER, How::Equivocate);
+        let (to, field, value, until) = (None, None, None, None);
+        scenario.push(Ns::ms(50), Action::Byzantine { node, how, to, field, value, until });
+        scenario
+    }
+
     /// Returns the order that this lieutenant attributes to the last general of `path`: step 3 of OM(k), where k is the
     /// number of relay steps left. A missing message counts as retreat.
     fn taken(&self, general: &General, path: &[NodeId], ctx: &Ctx<'_, Oral>) -> Order {
@@ -200,9 +209,12 @@ impl Protocol for Oral {
     const TITLE: &'static str = "Byzantine generals (oral messages)";
     const SUMMARY: &'static str =
         "Loyal generals agree on an order though some are traitors, if there are enough of them";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<Oral, String> {
         match (nodes.servers, params.m) {
@@ -211,15 +223,6 @@ impl Protocol for Oral {
             (2..=10, _) => Err("a step takes at most 60 s".to_owned()),
             (servers, _) => Err(format!("there are 2 to 10 generals, not {servers}")),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::ms(800), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
-        scenario.workload.clients = 0;
-        let (node, how) = (COMMANDER, How::Equivocate);
-        let (to, field, value, until) = (None, None, None, None);
-        scenario.push(Ns::ms(50), Action::Byzantine { node, how, to, field, value, until });
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Oral>) -> General {
@@ -253,6 +256,52 @@ impl Protocol for Oral {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Oral>>> {
+        vec![Box::new(SameOrder::default()), Box::new(Obedience::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(Hazards::of(&[Hazard::Lie, Hazard::Duplicate]))
+            .faulty(self.params.m.into())
+            .latency(Ns(self.params.step.0 / 2))
+            .sizes(&[4, 5])
+            .option(&["order=retreat"])
+    }
+}
+
+impl Words for Oral {
+    fn describe(&self, word: &Word) -> MsgView {
+        let value = word.value;
+        let Some((last, before)) = word.path.split_last() else {
+            let label = value.to_string();
+            return MsgView { kind: "order", sentence: label.clone(), label, epoch: None, routine: false };
+        };
+        let (kind, label, sentence) = match before {
+            [] => ("order", format!("{value}!"), format!("{last} orders: {value}!")),
+            _ => (
+                "report",
+                format!("{} said {value}", mouths(before)),
+                format!("{last} says that {} told him: {value}.", mouths(before)),
+            ),
+        };
+        let epoch = Some(if value == Order::Attack { 1 } else { 2 });
+        MsgView { kind, label, sentence, epoch, routine: false }
+    }
+
+    fn epoch_name(&self, _: u64) -> String {
+        String::new() // The two orders have a colour each, and roles say which.
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Order => "order",
+            Timer::Decide => "decide",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Oral {
     fn status(&self, general: &General, (): &()) -> Status {
         match general.decision {
             Some(Order::Attack) => Status { role: "attacks", weight: Weight::Thick, epoch: Some(1) },
@@ -278,29 +327,9 @@ impl Protocol for Oral {
             general.heard.iter().map(|(path, order)| Item::new(order).version(path.last().text_or("")));
         vec![Picture::set("heard", heard)]
     }
+}
 
-    fn describe(&self, word: &Word) -> MsgView {
-        let value = word.value;
-        let Some((last, before)) = word.path.split_last() else {
-            let label = value.to_string();
-            return MsgView { kind: "order", sentence: label.clone(), label, epoch: None, routine: false };
-        };
-        let (kind, label, sentence) = match before {
-            [] => ("order", format!("{value}!"), format!("{last} orders: {value}!")),
-            _ => (
-                "report",
-                format!("{} said {value}", mouths(before)),
-                format!("{last} says that {} told him: {value}.", mouths(before)),
-            ),
-        };
-        let epoch = Some(if value == Order::Attack { 1 } else { 2 });
-        MsgView { kind, label, sentence, epoch, routine: false }
-    }
-
-    fn epoch_name(&self, _: u64) -> String {
-        String::new() // The two orders have a colour each, and roles say which.
-    }
-
+impl Forgery for Oral {
     fn facts(&self, word: &Word) -> Vec<(&'static str, i64)> {
         vec![("value", i64::from(word.value == Order::Attack))]
     }
@@ -308,26 +337,6 @@ impl Protocol for Oral {
     fn with_fact(&self, word: &Word, name: &str, value: i64) -> Option<Word> {
         let value = if value.rem_euclid(2) == 1 { Order::Attack } else { Order::Retreat };
         (name == "value").then(|| Word { value, ..word.clone() })
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Order => "order",
-            Timer::Decide => "decide",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Oral>>> {
-        vec![Box::new(SameOrder::default()), Box::new(Obedience::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants(Hazards::of(&[Hazard::Lie, Hazard::Duplicate]))
-            .faulty(self.params.m.into())
-            .latency(Ns(self.params.step.0 / 2))
-            .sizes(&[4, 5])
-            .option(&["order=retreat"])
     }
 }
 

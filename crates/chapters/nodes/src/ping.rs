@@ -7,7 +7,7 @@ use lightcone_kit::params;
 use lightcone_kit::tree::{TreeMap, TreeSet};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, LinkSpec, Scenario};
 use lightcone_sim::time::{LocalNs, Ns};
 
@@ -138,9 +138,12 @@ impl Protocol for Ping {
     const TITLE: &'static str = "Ping";
     const SUMMARY: &'static str =
         "A node asks the others again and again, and measures how long the echo takes";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Ping, String> {
         match params {
@@ -148,24 +151,6 @@ impl Protocol for Ping {
             Params { burst: 1..=1_000, .. } => Ok(Ping { params, is_alone: nodes.servers == 1 }),
             _ => Err("`burst` must be from 1 to 1000".to_owned()),
         }
-    }
-
-    /// B is near, C is far with a long latency tail, and the link to D loses 20 % of messages.
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(5), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
-        scenario.workload.clients = 0;
-        let near = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(3) };
-        let far = Latency::LogNormal { median: Ns::ms(40), p99: Ns::ms(200) };
-        let (a, b, c, d) = (NodeId::server(0), NodeId::server(1), NodeId::server(2), NodeId::server(3));
-        let link = |from, to, latency, loss_ppm| LinkSpec { latency, loss_ppm, ..LinkSpec::usual(from, to) };
-        scenario.network.links = vec![
-            link(a, b, Some(near.clone()), None),
-            link(b, a, Some(near), None),
-            link(a, c, Some(far.clone()), None),
-            link(c, a, Some(far), None),
-            link(a, d, None, Some(200_000)),
-        ];
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Ping>) -> Measured {
@@ -218,17 +203,54 @@ impl Protocol for Ping {
             }
         }
     }
+}
 
+impl Ping {
+    /// B is near, C is far with a long latency tail, and the link to D loses 20 % of messages.
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(5), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.workload.clients = 0;
+        let near = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(3) };
+        let far = Latency::LogNormal { median: Ns::ms(40), p99: Ns::ms(200) };
+        let (a, b, c, d) = (NodeId::server(0), NodeId::server(1), NodeId::server(2), NodeId::server(3));
+        let link = |from, to, latency, loss_ppm| LinkSpec { latency, loss_ppm, ..LinkSpec::usual(from, to) };
+        scenario.network.links = vec![
+            link(a, b, Some(near.clone()), None),
+            link(b, a, Some(near), None),
+            link(a, c, Some(far.clone()), None),
+            link(c, a, Some(far), None),
+            link(a, d, None, Some(200_000)),
+        ];
+        scenario
+    }
+}
+
+impl Words for Ping {
+    fn epoch_name(&self, _: u64) -> String {
+        String::new() // The epoch only gives A its colour.
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, number, sentence) = match msg {
+            Msg::Ping(stamp) => ("ping", stamp.number, "Are you there?"),
+            Msg::Echo(stamp) => ("echo", stamp.number, "Here is the echo of your ping."),
+        };
+        let label = format!("{kind} {number}");
+        MsgView { kind, label, sentence: sentence.to_owned(), epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, _: &u32) -> String {
+        "next ping".to_owned()
+    }
+}
+
+impl Pictures for Ping {
     fn status(&self, measured: &Measured, (): &()) -> Status {
         match measured.is_empty() {
             true if self.is_alone => Status { role: "alone", weight: Weight::Thin, epoch: None },
             true => Status { role: "echoes", weight: Weight::Thin, epoch: None },
             false => Status { role: "asks", weight: Weight::Thick, epoch: Some(1) },
         }
-    }
-
-    fn epoch_name(&self, _: u64) -> String {
-        String::new() // The epoch only gives A its colour.
     }
 
     fn view(&self, measured: &Measured, (): &()) -> View {
@@ -266,21 +288,10 @@ impl Protocol for Ping {
         }
         vec![Picture::set("echoes", echoes), Picture::set("p50", p50), Picture::set("p99", p99)]
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, number, sentence) = match msg {
-            Msg::Ping(stamp) => ("ping", stamp.number, "Are you there?"),
-            Msg::Echo(stamp) => ("echo", stamp.number, "Here is the echo of your ping."),
-        };
-        let label = format!("{kind} {number}");
-        MsgView { kind, label, sentence: sentence.to_owned(), epoch: None, routine: false }
-    }
-
+impl Measures for Ping {
     fn size(&self, _: &Msg) -> u32 {
         self.params.bytes
-    }
-
-    fn describe_timer(&self, _: &u32) -> String {
-        "next ping".to_owned()
     }
 }

@@ -22,7 +22,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -127,6 +127,29 @@ impl Process {
 }
 
 impl Processes {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(300), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        scenario.workload.clients = 0;
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let example = |nodes, send: &str, programs: &str| {
+            let mut scenario = Self::scenario(Some(nodes));
+            scenario.params.insert("send".to_owned(), send.into());
+            scenario.params.insert("programs".to_owned(), programs.into());
+            scenario
+        };
+        vec![
+            (
+                "Broken: both send first",
+                example(2, "rendezvous", "send B ping, receive x; send A pong, receive y"),
+            ),
+            ("Channels as values", example(3, "mailbox", "send B C; receive x, send x hello; receive y")),
+        ]
+    }
+
     fn run(&self, process: &mut Process, ctx: &mut Ctx<'_, Processes>) {
         let me = ctx.me();
         let program = self.programs.get(usize::from(me.number())).filter(|_| !me.is_client());
@@ -201,9 +224,13 @@ impl Protocol for Processes {
     const TITLE: &'static str = "Actors and channels";
     const SUMMARY: &'static str =
         "Small programs send and receive: through mailboxes as actors do, or by rendezvous as in CSP";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, _: Nodes) -> Result<Processes, String> {
         if params.programs.len() > PROGRAMS_LENGTH_MAX {
@@ -215,29 +242,6 @@ impl Protocol for Processes {
         };
         let programs = params.programs.split(';').map(program).collect::<Result<_, _>>()?;
         Ok(Processes { send: params.send, programs })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::ms(300), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(20));
-        scenario.workload.clients = 0;
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let example = |nodes, send: &str, programs: &str| {
-            let mut scenario = Self::scenario(Some(nodes));
-            scenario.params.insert("send".to_owned(), send.into());
-            scenario.params.insert("programs".to_owned(), programs.into());
-            scenario
-        };
-        vec![
-            (
-                "Broken: both send first",
-                example(2, "rendezvous", "send B ping, receive x; send A pong, receive y"),
-            ),
-            ("Channels as values", example(3, "mailbox", "send B C; receive x, send x hello; receive y")),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Processes>) -> Process {
@@ -286,6 +290,30 @@ impl Protocol for Processes {
         self.run(process, ctx);
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Processes>>> {
+        vec![Box::new(NoDeadlock::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(hunted::NO_RESTART).option(&["send=rendezvous"])
+    }
+}
+
+impl Words for Processes {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Value(_, value) => ("value", value.clone(), format!("Here is a value for you: {value}.")),
+            Msg::Taken(_) => ("taken", "taken".to_owned(), "I have taken your value.".to_owned()),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "work done".to_owned()
+    }
+}
+
+impl Pictures for Processes {
     fn status(&self, process: &Process, (): &()) -> Status {
         let (role, weight) = match process.current {
             None => ("done", Weight::Thin),
@@ -312,26 +340,6 @@ impl Protocol for Processes {
             Picture::set("mailbox", process.mailbox.iter().map(|(_, value)| Item::new(value))),
             Picture::set("variables", variables),
         ]
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Value(_, value) => ("value", value.clone(), format!("Here is a value for you: {value}.")),
-            Msg::Taken(_) => ("taken", "taken".to_owned(), "I have taken your value.".to_owned()),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "work done".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Processes>>> {
-        vec![Box::new(NoDeadlock::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants(hunted::NO_RESTART).option(&["send=rendezvous"])
     }
 }
 

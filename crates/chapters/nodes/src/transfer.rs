@@ -25,7 +25,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogItem, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Ctx, Event, LogItem, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -151,6 +151,16 @@ pub struct Ledger {
 const BANK: NodeId = NodeId::server(0);
 
 impl Transfer {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
+        scenario.names.insert(BANK, "bank".to_owned());
+        scenario.network.corrupt_ppm = 300_000;
+        scenario.workload.every = Ns::ms(300);
+        scenario.workload.start = Ns::ms(100);
+        scenario.workload.ops = vec![WeightedOp { op: "pay {n}0 to 7".to_owned(), weight: 1 }];
+        scenario
+    }
+
     fn next(&self, client: &mut Client, ctx: &mut Ctx<'_, Transfer>) {
         let Some(call) = client.calls.start_next() else { return };
         let Pay { account, amount } = call.op;
@@ -273,11 +283,13 @@ impl Protocol for Transfer {
     const TITLE: &'static str = "Bank transfer";
     const SUMMARY: &'static str =
         "Orders cross a network that alters them; a checksum detects that, a signature prevents forging";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("paid {} (order no.)", "order {} paid"), ("paid {} (order no.), signed", "order {} paid, signed")];
-    const OPS: &'static [&'static str] = &["pay 100 to 7", "pay 20 to 3"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        ops: &["pay 100 to 7", "pay 20 to 3"],
+        spoken: &[("paid {} (order no.)", "order {} paid"), ("paid {} (order no.), signed", "order {} paid, signed")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<Transfer, String> {
         if nodes.servers != 1 {
@@ -287,16 +299,6 @@ impl Protocol for Transfer {
             return Err("patience must be from 1 ms to 60 s".to_owned());
         }
         Ok(Transfer { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
-        scenario.names.insert(BANK, "bank".to_owned());
-        scenario.network.corrupt_ppm = 300_000;
-        scenario.workload.every = Ns::ms(300);
-        scenario.workload.start = Ns::ms(100);
-        scenario.workload.ops = vec![WeightedOp { op: "pay {n}0 to 7".to_owned(), weight: 1 }];
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Transfer>) -> Option<Client> {
@@ -310,6 +312,55 @@ impl Protocol for Transfer {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Transfer>>> {
+        vec![Box::new(Integrity::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // `Corruption` includes deliberate forgery. A forger can recompute a checksum, so only signatures withstand it.
+        let altered: &[Hazard] =
+            if self.params.guard == Guard::Signature { &[Hazard::Corruption] } else { &[] };
+        Promises::invariants(Hazards::ASYNCHRONOUS.with(altered)).option(&["guard=signature"])
+    }
+}
+
+impl Words for Transfer {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let guard = |token: i64| match self.params.guard.fact() {
+            Some(name) => format!(" ({name} {token})"),
+            None => String::new(),
+        };
+        let (kind, label, sentence) = match msg {
+            Msg::Order { order: Order { serial, account, amount }, token } => (
+                "order",
+                format!("{amount} to {account}"),
+                format!("Order {serial}: pay {amount} to {account}{}.", guard(*token)),
+            ),
+            Msg::Paid { serial, token } => (
+                "paid",
+                format!("paid {serial} (order no.)"),
+                format!("Order {serial} is carried out{}.", guard(*token)),
+            ),
+            Msg::Refused => (
+                "refused",
+                "refused".to_owned(),
+                "Your order was altered on its way: send it again.".to_owned(),
+            ),
+        };
+        let label = match (self.params.guard, msg) {
+            (Guard::Signature, Msg::Order { .. } | Msg::Paid { .. }) => label + ", signed",
+            (Guard::Checksum, Msg::Order { token, .. }) => format!("{label}, checksum {token}"),
+            _ => label,
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "no answer".to_owned()
+    }
+}
+
+impl Pictures for Transfer {
     fn status(&self, state: &Option<Client>, _: &Ledger) -> Status {
         let (role, weight) = match state {
             None => ("bank", Weight::Thick),
@@ -348,37 +399,9 @@ impl Protocol for Transfer {
             ledger.paid.values().map(|order| Item::new(format!("{} to {}", order.amount, order.account)));
         vec![Picture::set("paid", paid)]
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let guard = |token: i64| match self.params.guard.fact() {
-            Some(name) => format!(" ({name} {token})"),
-            None => String::new(),
-        };
-        let (kind, label, sentence) = match msg {
-            Msg::Order { order: Order { serial, account, amount }, token } => (
-                "order",
-                format!("{amount} to {account}"),
-                format!("Order {serial}: pay {amount} to {account}{}.", guard(*token)),
-            ),
-            Msg::Paid { serial, token } => (
-                "paid",
-                format!("paid {serial} (order no.)"),
-                format!("Order {serial} is carried out{}.", guard(*token)),
-            ),
-            Msg::Refused => (
-                "refused",
-                "refused".to_owned(),
-                "Your order was altered on its way: send it again.".to_owned(),
-            ),
-        };
-        let label = match (self.params.guard, msg) {
-            (Guard::Signature, Msg::Order { .. } | Msg::Paid { .. }) => label + ", signed",
-            (Guard::Checksum, Msg::Order { token, .. }) => format!("{label}, checksum {token}"),
-            _ => label,
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
+impl Forgery for Transfer {
     fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
         let guard = |token: i64| self.params.guard.fact().map(|name| (name, token));
         match *msg {
@@ -407,21 +430,6 @@ impl Protocol for Transfer {
             _ => return None,
         }
         Some(msg)
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "no answer".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Transfer>>> {
-        vec![Box::new(Integrity::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // `Corruption` includes deliberate forgery. A forger can recompute a checksum, so only signatures withstand it.
-        let altered: &[Hazard] =
-            if self.params.guard == Guard::Signature { &[Hazard::Corruption] } else { &[] };
-        Promises::invariants(Hazards::ASYNCHRONOUS.with(altered)).option(&["guard=signature"])
     }
 }
 

@@ -19,7 +19,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
@@ -113,6 +113,12 @@ impl Decision {
 }
 
 impl TwoGenerals {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
+        scenario.workload.clients = 0;
+        scenario
+    }
+
     /// Returns the number of messengers that a general expects. A receives the even-numbered ones, B the odd-numbered.
     fn expected(&self, general: NodeId) -> u32 {
         (self.params.messengers + u32::from(general.number())) / 2
@@ -170,9 +176,12 @@ impl Protocol for TwoGenerals {
     const TITLE: &'static str = "Two generals";
     const SUMMARY: &'static str =
         "Two generals must act together or not at all, over a link that may lose any message";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<TwoGenerals, String> {
         match (nodes.servers, params.messengers) {
@@ -180,12 +189,6 @@ impl Protocol for TwoGenerals {
             (2, _) => Err("at most 1000 messengers can be sent".to_owned()),
             (servers, _) => Err(format!("there are two generals, not {servers}")),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.workload.clients = 0;
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, TwoGenerals>) -> General {
@@ -254,30 +257,19 @@ impl Protocol for TwoGenerals {
         }
     }
 
-    fn status(&self, general: &General, (): &()) -> Status {
-        match general.decision {
-            Some(Decision::Attack) => Status { role: "attacks", weight: Weight::Thick, epoch: Some(1) },
-            Some(Decision::Stay) => Status { role: "stays", weight: Weight::Thin, epoch: Some(2) },
-            None => Status { role: "waits", weight: Weight::Dashed, epoch: None },
-        }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<TwoGenerals>>> {
+        vec![Box::new(Agreement::default()), Box::new(Validity::default())]
     }
 
+    fn promises(&self) -> Promises {
+        // No rule survives the loss of a messenger.
+        Promises::invariants(Hazards::of(&[Hazard::Skew, Hazard::Jump]))
+    }
+}
+
+impl Words for TwoGenerals {
     fn epoch_name(&self, _: u64) -> String {
         String::new() // The two decisions have a colour each, and roles say which.
-    }
-
-    fn view(&self, general: &General, (): &()) -> View {
-        let decision = general.decision.map_or("not yet", Decision::word);
-        View::default().field("still to come", general.missing).field("decision", decision)
-    }
-
-    fn pictures(&self, general: Option<&General>, (): &()) -> Vec<Picture> {
-        let Some(general) = general else { return Vec::new() };
-        // Every second messenger comes to this general.
-        let came = general.heard.div_ceil(2);
-        let standing = if general.missing == 0 { Standing::Firm } else { Standing::Tentative };
-        let messengers = Item::new(format!("{came} of {}", came + general.missing)).standing(standing);
-        vec![Picture::value("messengers", messengers), Picture::timer("dawn", self.describe_timer(&()))]
     }
 
     fn describe(&self, &number: &u32) -> MsgView {
@@ -303,14 +295,29 @@ impl Protocol for TwoGenerals {
     fn describe_timer(&self, (): &()) -> String {
         "dawn".to_owned()
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<TwoGenerals>>> {
-        vec![Box::new(Agreement::default()), Box::new(Validity::default())]
+impl Pictures for TwoGenerals {
+    fn status(&self, general: &General, (): &()) -> Status {
+        match general.decision {
+            Some(Decision::Attack) => Status { role: "attacks", weight: Weight::Thick, epoch: Some(1) },
+            Some(Decision::Stay) => Status { role: "stays", weight: Weight::Thin, epoch: Some(2) },
+            None => Status { role: "waits", weight: Weight::Dashed, epoch: None },
+        }
     }
 
-    fn promises(&self) -> Promises {
-        // No rule survives the loss of a messenger.
-        Promises::invariants(Hazards::of(&[Hazard::Skew, Hazard::Jump]))
+    fn view(&self, general: &General, (): &()) -> View {
+        let decision = general.decision.map_or("not yet", Decision::word);
+        View::default().field("still to come", general.missing).field("decision", decision)
+    }
+
+    fn pictures(&self, general: Option<&General>, (): &()) -> Vec<Picture> {
+        let Some(general) = general else { return Vec::new() };
+        // Every second messenger comes to this general.
+        let came = general.heard.div_ceil(2);
+        let standing = if general.missing == 0 { Standing::Firm } else { Standing::Tentative };
+        let messengers = Item::new(format!("{came} of {}", came + general.missing)).standing(standing);
+        vec![Picture::value("messengers", messengers), Picture::timer("dawn", self.describe_timer(&()))]
     }
 }
 

@@ -12,7 +12,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -85,6 +85,10 @@ pub enum Msg {
 }
 
 impl Enactors {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        parts::scenario(Self::NAME, nodes.unwrap_or(3), 4, &["plan", "resolve"])
+    }
+
     fn on_dns(&self, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Self>) {
         let record = ctx.stable().record;
         let answer = match *msg {
@@ -228,13 +232,16 @@ impl Protocol for Enactors {
     type Ret = String;
     const NAME: &'static str = "enactors";
     const TITLE: &'static str = "DNS enactors";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Keeps a DNS record up to date with several independent controllers, as in AWS's outage of 2025";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["plan", "resolve"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        ops: &["plan", "resolve"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Enactors, String> {
         parts::servers(nodes, 2..=100, "one is the DNS service, and the others are enactors")?;
@@ -242,10 +249,6 @@ impl Protocol for Enactors {
         waits::check(&[("every", params.every)])?;
         parts::optional_waits(&[("timeout", params.timeout)])?;
         Ok(Enactors { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        parts::scenario(Self::NAME, nodes.unwrap_or(3), 4, &["plan", "resolve"])
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Self>) -> State {
@@ -276,6 +279,45 @@ impl Protocol for Enactors {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().sizes(&[3, 4]).option(&["keep=1", "keep=2"])
+    }
+}
+
+impl Words for Enactors {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Request(_, op) => parts::request::<Self>(op),
+            Msg::Answer(_, answer) => parts::answer(answer),
+            Msg::Look => message("Look", "look", "Which plan is the newest, and which is active?"),
+            Msg::Plans(Record { newest, active, .. }) => message(
+                "Plans",
+                format!("newest {newest}"),
+                format!("Plan {newest} is the newest; {active} is active."),
+            ),
+            Msg::Apply(plan) => {
+                message("Apply", format!("apply {plan}"), format!("Make plan {plan} active."))
+            }
+            Msg::Applied(plan) => message("Applied", "applied", format!("Plan {plan} is active.")),
+            Msg::Rejected(plan) => message("Rejected", "rejected", format!("Plan {plan} was not applied.")),
+            Msg::Clean(plan) => message(
+                "Clean",
+                format!("delete before {plan}"),
+                format!("Delete the plans before plan {plan}."),
+            ),
+        }
+    }
+
+    fn describe_timer(&self, timer: &Timer<()>) -> String {
+        timer.describe(|()| "next round")
+    }
+}
+
+impl Pictures for Enactors {
     fn status(&self, state: &State, _: &Disk) -> Status {
         match state.me {
             A => role("DNS", Weight::Thick),
@@ -303,41 +345,6 @@ impl Protocol for Enactors {
             Picture::value("active", Item::new(format!("plan {}", record.active)).standing(standing)),
             Picture::set("plans", (record.oldest..=record.newest).map(Item::new)),
         ]
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match msg {
-            Msg::Request(_, op) => parts::request::<Self>(op),
-            Msg::Answer(_, answer) => parts::answer(answer),
-            Msg::Look => message("Look", "look", "Which plan is the newest, and which is active?"),
-            Msg::Plans(Record { newest, active, .. }) => message(
-                "Plans",
-                format!("newest {newest}"),
-                format!("Plan {newest} is the newest; {active} is active."),
-            ),
-            Msg::Apply(plan) => {
-                message("Apply", format!("apply {plan}"), format!("Make plan {plan} active."))
-            }
-            Msg::Applied(plan) => message("Applied", "applied", format!("Plan {plan} is active.")),
-            Msg::Rejected(plan) => message("Rejected", "rejected", format!("Plan {plan} was not applied.")),
-            Msg::Clean(plan) => message(
-                "Clean",
-                format!("delete before {plan}"),
-                format!("Delete the plans before plan {plan}."),
-            ),
-        }
-    }
-
-    fn describe_timer(&self, timer: &Timer<()>) -> String {
-        timer.describe(|()| "next round")
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default().sizes(&[3, 4]).option(&["keep=1", "keep=2"])
     }
 }
 

@@ -19,7 +19,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -118,6 +118,10 @@ pub enum Msg {
 }
 
 impl Reconcile {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        parts::scenario(Self::NAME, nodes.unwrap_or(3), 2, &["want {uniform:8}", "stop 1"])
+    }
+
     fn on_cluster(&self, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Self>) {
         let before = ctx.stable().cluster;
         let changed = |wanted: i64, by: i64| Cluster {
@@ -264,15 +268,17 @@ impl Protocol for Reconcile {
     type Ret = String;
     const NAME: &'static str = "reconcile";
     const TITLE: &'static str = "Control loop";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Keeps the wanted number of workers running: controllers look at the cluster, and close the gap";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("want 1", "want 1 worker"), ("want {}", "want {} workers")];
-    const OPS: &'static [&'static str] = &["want 6", "stop 2", "start 1"];
-    const BUTTONS: &'static [&'static str] = &["want 6", "stop 1"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        scenario: Some(Self::scenario),
+        ops: &["want 6", "stop 2", "start 1"],
+        buttons: &["want 6", "stop 1"],
+        spoken: &[("want 1", "want 1 worker"), ("want {}", "want {} workers")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Reconcile, String> {
         parts::servers(nodes, 2..=100, "one is the cluster, and the others control it")?;
@@ -282,10 +288,6 @@ impl Protocol for Reconcile {
         waits::check(&[("every", params.every)])?;
         parts::optional_waits(&[("timeout", params.timeout)])?;
         Ok(Reconcile { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        parts::scenario(Self::NAME, nodes.unwrap_or(3), 2, &["want {uniform:8}", "stop 1"])
     }
 
     fn disk(&self, node: NodeId) -> Disk {
@@ -323,6 +325,48 @@ impl Protocol for Reconcile {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        let Params { control, compare, gain, .. } = self.params;
+        let is_safe = control == Control::Loop && compare && gain <= 100;
+        Promises::invariants(is_safe.then_some(Hazards::ASYNCHRONOUS))
+            .sizes(&[2, 3, 4])
+            .workload(&["want {n}", "want 3", "stop 1", "start 2"])
+            .option(&["lag=0", "lag=2"])
+            .option(&["gain=100", "gain=50"])
+    }
+}
+
+impl Words for Reconcile {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Request(_, op) => parts::request::<Self>(op),
+            Msg::Done(_) => parts::answer("ok"),
+            Msg::Look => message("Look", "look", "How many workers run, and how many are wanted?"),
+            Msg::Observed(Cluster { wanted, running, version }) => {
+                let sentence = format!("In version {version}, {running} of {wanted} wanted workers run.");
+                message("Observed", format!("{running} of {wanted}"), sentence)
+            }
+            Msg::Change(by, version) => {
+                let verb = if *by > 0 { "Start" } else { "Stop" };
+                let condition = version.map(|version| format!(", if the version is {version}"));
+                let sentence =
+                    format!("{verb} {}{}.", counted(by.abs(), "worker"), condition.unwrap_or_default());
+                message("Change", format!("{} {}", verb.to_lowercase(), by.abs()), sentence)
+            }
+            Msg::Conflict => message("Conflict", "conflict", "The cluster has changed since that look."),
+        }
+    }
+
+    fn describe_timer(&self, timer: &Timer<()>) -> String {
+        timer.describe(|()| "next round")
+    }
+}
+
+impl Pictures for Reconcile {
     fn status(&self, state: &State, _: &Disk) -> Status {
         match state.me {
             A => role("cluster", Weight::Thick),
@@ -352,7 +396,9 @@ impl Protocol for Reconcile {
         let value = |name, count: i64| Picture::value(name, Item::new(count).standing(standing));
         vec![value("wanted", cluster.wanted), value("running", cluster.running)]
     }
+}
 
+impl Measures for Reconcile {
     fn gauges(&self, state: &State, Disk { cluster, .. }: &Disk) -> Vec<Gauge> {
         let counts = [("wanted", cluster.wanted), ("running", cluster.running)];
         counts
@@ -360,44 +406,6 @@ impl Protocol for Reconcile {
             .filter(|_| state.me == A)
             .map(|&(name, count)| Gauge::level(name, count as usize))
             .collect()
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match msg {
-            Msg::Request(_, op) => parts::request::<Self>(op),
-            Msg::Done(_) => parts::answer("ok"),
-            Msg::Look => message("Look", "look", "How many workers run, and how many are wanted?"),
-            Msg::Observed(Cluster { wanted, running, version }) => {
-                let sentence = format!("In version {version}, {running} of {wanted} wanted workers run.");
-                message("Observed", format!("{running} of {wanted}"), sentence)
-            }
-            Msg::Change(by, version) => {
-                let verb = if *by > 0 { "Start" } else { "Stop" };
-                let condition = version.map(|version| format!(", if the version is {version}"));
-                let sentence =
-                    format!("{verb} {}{}.", counted(by.abs(), "worker"), condition.unwrap_or_default());
-                message("Change", format!("{} {}", verb.to_lowercase(), by.abs()), sentence)
-            }
-            Msg::Conflict => message("Conflict", "conflict", "The cluster has changed since that look."),
-        }
-    }
-
-    fn describe_timer(&self, timer: &Timer<()>) -> String {
-        timer.describe(|()| "next round")
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        let Params { control, compare, gain, .. } = self.params;
-        let is_safe = control == Control::Loop && compare && gain <= 100;
-        Promises::invariants(is_safe.then_some(Hazards::ASYNCHRONOUS))
-            .sizes(&[2, 3, 4])
-            .workload(&["want {n}", "want 3", "stop 1", "start 2"])
-            .option(&["lag=0", "lag=2"])
-            .option(&["gain=100", "gain=50"])
     }
 }
 

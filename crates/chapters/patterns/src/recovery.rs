@@ -19,7 +19,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -90,6 +90,10 @@ pub enum Msg {
 }
 
 impl Recovery {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        parts::scenario(Self::NAME, nodes.unwrap_or(2), 2, &["order"])
+    }
+
     /// Continues the current order from the position in the journal.
     pub fn resume(ctx: &mut Ctx<'_, Self>) {
         let journal = ctx.stable();
@@ -281,22 +285,21 @@ impl Protocol for Recovery {
     type Ret = String;
     const NAME: &'static str = "recovery";
     const TITLE: &'static str = "Recovery first";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Finishes a job of several steps after any crash, with the same code that runs it normally";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["order"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        ops: &["order"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Recovery, String> {
         parts::servers(nodes, 2..=2, "the worker and the service")?;
         parts::optional_waits(&[("work", params.work), ("timeout", params.timeout)])?;
         Ok(Recovery { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        parts::scenario(Self::NAME, nodes.unwrap_or(2), 2, &["order"])
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Self>) -> State {
@@ -334,6 +337,36 @@ impl Protocol for Recovery {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["work=0", "work=30ms"])
+    }
+}
+
+impl Words for Recovery {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match *msg {
+            Msg::Order(_) => parts::request::<Self>(&"order"),
+            Msg::Answer(_, answer) => parts::answer(answer),
+            Msg::Step(_, step) => message("Step", STEPS[step], format!("Do the step “{}”.", STEPS[step])),
+            Msg::Done(_, step) => message("Done", "done", format!("The step “{}” is done.", STEPS[step])),
+            Msg::Undo(_, steps) => {
+                let steps = counted(steps, "step");
+                message("Undo", format!("undo {steps}"), format!("Undo what the journal lists: {steps}."))
+            }
+            Msg::Undone(_) => message("Undone", "undone", "These steps are undone."),
+        }
+    }
+
+    fn describe_timer(&self, timer: &Timer<()>) -> String {
+        timer.describe(|()| "resume")
+    }
+}
+
+impl Pictures for Recovery {
     fn status(&self, state: &State, _: &Disk) -> Status {
         match state.me {
             A => role("worker", Weight::Thick),
@@ -358,7 +391,9 @@ impl Protocol for Recovery {
             disk.journal().into_iter().chain(disk.effects_of(disk.last).iter().map(Item::new)).collect_vec();
         if items.is_empty() { Vec::new() } else { vec![Picture::set("on disk", items)] }
     }
+}
 
+impl Measures for Recovery {
     fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
         if state.me == A { vec![Gauge::level("depth", disk.open.len())] } else { Vec::new() }
     }
@@ -371,32 +406,6 @@ impl Protocol for Recovery {
         | Msg::Undo(id, _)
         | Msg::Undone(id)) = *msg;
         Some(id)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match *msg {
-            Msg::Order(_) => parts::request::<Self>(&"order"),
-            Msg::Answer(_, answer) => parts::answer(answer),
-            Msg::Step(_, step) => message("Step", STEPS[step], format!("Do the step “{}”.", STEPS[step])),
-            Msg::Done(_, step) => message("Done", "done", format!("The step “{}” is done.", STEPS[step])),
-            Msg::Undo(_, steps) => {
-                let steps = counted(steps, "step");
-                message("Undo", format!("undo {steps}"), format!("Undo what the journal lists: {steps}."))
-            }
-            Msg::Undone(_) => message("Undone", "undone", "These steps are undone."),
-        }
-    }
-
-    fn describe_timer(&self, timer: &Timer<()>) -> String {
-        timer.describe(|()| "resume")
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default().option(&["work=0", "work=30ms"])
     }
 }
 

@@ -10,7 +10,7 @@ use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
@@ -44,6 +44,10 @@ pub struct State {
 const CORRECTNESS: &str = "correctness";
 
 impl ChangRoberts {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        quiet::<ChangRoberts>(nodes.unwrap_or(5))
+    }
+
     fn receive(&self, state: &mut State, id: u16, ctx: &mut Ctx<'_, ChangRoberts>) {
         let me = ctx.me();
         let mine = identity(ctx.me());
@@ -94,16 +98,17 @@ impl Protocol for ChangRoberts {
     type Ret = &'static str;
     const NAME: &'static str = "chang_roberts";
     const TITLE: &'static str = "Election on a ring (Chang and Roberts)";
-    const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "Elects a leader on a ring: ids travel round, larger ones are dropped, and the one that returns wins";
+    const INFO: Info = Info {
+        chapter: super::CHAPTER,
+        scenario: Some(Self::scenario),
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: NoParams, nodes: Nodes) -> Result<ChangRoberts, String> {
         if nodes.servers == 0 { Err("there must be a node".to_owned()) } else { Ok(ChangRoberts) }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        quiet::<ChangRoberts>(nodes.unwrap_or(5))
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, ChangRoberts>) -> State {
@@ -146,6 +151,29 @@ impl Protocol for ChangRoberts {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<ChangRoberts>>> {
+        let check = |servers: &[(NodeId, State)]| wrong(servers.iter().map(|(node, state)| (*node, state)));
+        vec![Box::new(Invariant::<State>::new(CORRECTNESS, check))]
+    }
+
+    fn promises(&self) -> Promises {
+        // The specification has no faults, only steps in any order.
+        Promises::invariants(Hazards::of(&[Hazard::Pause, Hazard::Timer, Hazard::Drift]))
+    }
+}
+
+impl Words for ChangRoberts {
+    fn describe(&self, msg: &u16) -> MsgView {
+        let sentence = format!("The least identity so far is {msg}.");
+        MsgView { kind: "id", label: format!("id {msg}"), sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "takes its first step".to_owned()
+    }
+}
+
+impl Pictures for ChangRoberts {
     fn status(&self, state: &State, (): &()) -> Status {
         let (role, weight) = match state.state {
             // It waits only once it has sent its id.
@@ -167,25 +195,6 @@ impl Protocol for ChangRoberts {
             Standing::Idle => return View::default(),
         };
         View::default().field("initiator", state.initiator).field("state", word)
-    }
-
-    fn describe(&self, msg: &u16) -> MsgView {
-        let sentence = format!("The least identity so far is {msg}.");
-        MsgView { kind: "id", label: format!("id {msg}"), sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "takes its first step".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<ChangRoberts>>> {
-        let check = |servers: &[(NodeId, State)]| wrong(servers.iter().map(|(node, state)| (*node, state)));
-        vec![Box::new(Invariant::<State>::new(CORRECTNESS, check))]
-    }
-
-    fn promises(&self) -> Promises {
-        // The specification has no faults, only steps in any order.
-        Promises::invariants(Hazards::of(&[Hazard::Pause, Hazard::Timer, Hazard::Drift]))
     }
 }
 

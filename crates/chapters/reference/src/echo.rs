@@ -9,7 +9,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Legend, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
@@ -69,6 +69,10 @@ const LEGEND: Legend = Legend {
 };
 
 impl Echo {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        quiet::<Echo>(nodes.unwrap_or(4))
+    }
+
     fn receive(&self, state: &mut State, from: NodeId, kind: Kind, ctx: &mut Ctx<'_, Echo>) {
         let me = ctx.me();
         state.rcvd += 1;
@@ -127,20 +131,21 @@ impl Protocol for Echo {
     type Ret = &'static str;
     const NAME: &'static str = "echo";
     const TITLE: &'static str = "Echo algorithm";
-    const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "Builds a spanning tree: a wave goes out from one node, and its echoes come back";
-    const LEGEND: Legend = LEGEND;
+    const INFO: Info = Info {
+        chapter: super::CHAPTER,
+        scenario: Some(Self::scenario),
+        legend: LEGEND,
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: NoParams, nodes: Nodes) -> Result<Echo, String> {
         match nodes.servers {
             1..=32 => Ok(Echo),
             servers => Err(format!("1 to 32 nodes, not {servers}")),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        quiet::<Echo>(nodes.unwrap_or(4))
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Echo>) -> State {
@@ -203,6 +208,32 @@ impl Protocol for Echo {
         enable(ctx, &was, enabled(state, ctx.server_count()));
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Echo>>> {
+        let check = |servers: &[(NodeId, State)]| wrong(servers.iter().map(|(node, state)| (*node, state)));
+        vec![Box::new(Invariant::<State>::new(PARENT_CHILD, check))]
+    }
+
+    fn promises(&self) -> Promises {
+        // The specification has no faults, only steps in any order.
+        Promises::invariants(Hazards::of(&[Hazard::Pause, Hazard::Timer, Hazard::Drift]))
+    }
+}
+
+impl Words for Echo {
+    fn describe(&self, msg: &Kind) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Kind::M => ("m", "wave", "The wave: pass it on."),
+            Kind::C => ("c", "child (echo)", "You are my parent, and all behind me have heard."),
+        };
+        MsgView { kind, label: label.to_owned(), sentence: sentence.to_owned(), epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "takes its next step".to_owned()
+    }
+}
+
+impl Pictures for Echo {
     fn status(&self, state: &State, (): &()) -> Status {
         let (role, weight) = match state.at {
             ProgramCounter::Done => ("done", Weight::Thick),
@@ -229,28 +260,6 @@ impl Protocol for Echo {
             Picture::set("children", children),
             Picture::value("heard from", Item::new(format!("{} neighbour{plural}", state.rcvd))),
         ]
-    }
-
-    fn describe(&self, msg: &Kind) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Kind::M => ("m", "wave", "The wave: pass it on."),
-            Kind::C => ("c", "child (echo)", "You are my parent, and all behind me have heard."),
-        };
-        MsgView { kind, label: label.to_owned(), sentence: sentence.to_owned(), epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "takes its next step".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Echo>>> {
-        let check = |servers: &[(NodeId, State)]| wrong(servers.iter().map(|(node, state)| (*node, state)));
-        vec![Box::new(Invariant::<State>::new(PARENT_CHILD, check))]
-    }
-
-    fn promises(&self) -> Promises {
-        // The specification has no faults, only steps in any order.
-        Promises::invariants(Hazards::of(&[Hazard::Pause, Hazard::Timer, Hazard::Drift]))
     }
 }
 

@@ -14,7 +14,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
@@ -85,6 +85,13 @@ impl Process {
 }
 
 impl LamportMutex {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = quiet::<LamportMutex>(nodes.unwrap_or(3));
+        // A constant latency keeps messages in order.
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        scenario
+    }
+
     fn enabled(&self, process: &Process) -> Rules<LamportMutex> {
         let Some(mine) = process.mine() else { return Vec::new() };
         let all = (1_u32 << process.req.len()) - 1;
@@ -147,24 +154,20 @@ impl Protocol for LamportMutex {
     type Ret = &'static str;
     const NAME: &'static str = "lamport_mutex";
     const TITLE: &'static str = "Mutual exclusion (LamportMutex)";
-    const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "The specification of Lamport's lock: processes enter one at a time, if links keep messages in order";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const INFO: Info = Info {
+        chapter: super::CHAPTER,
+        scenario: Some(Self::scenario),
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<LamportMutex, String> {
         match nodes.servers {
             1..=16 => Ok(LamportMutex { params }),
             servers => Err(format!("1 to 16 processes, not {servers}")),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = quiet::<LamportMutex>(nodes.unwrap_or(3));
-        // A constant latency keeps messages in order.
-        scenario.network.latency = Latency::Constant(Ns::ms(20));
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, LamportMutex>) -> Process {
@@ -207,6 +210,40 @@ impl Protocol for LamportMutex {
         enable(ctx, &was, self.enabled(process));
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<LamportMutex>>> {
+        vec![Box::new(Exclusion::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // The specification has no faults, only steps in any order. A pause can break the order of a channel: a message that
+        // arrives at the instant at which the pause ends is handled before those that have waited.
+        Promises::invariants(Hazards::of(&[Hazard::Timer, Hazard::Drift])).in_order()
+    }
+}
+
+impl Words for LamportMutex {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Req(clock) => {
+                ("req", format!("req {clock}"), format!("I want to enter: my request has time {clock}."))
+            }
+            Msg::Ack => ("ack", "ack".to_owned(), "I have your request.".to_owned()),
+            Msg::Rel => ("rel", "rel (release)".to_owned(), "I have left: take my request out.".to_owned()),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, rule: &Rule) -> String {
+        match rule {
+            Rule::Request => "asks to enter",
+            Rule::Enter => "enters",
+            Rule::Exit => "leaves",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for LamportMutex {
     fn status(&self, process: &Process, (): &()) -> Status {
         let (role, weight) = match (process.mine(), process.crit) {
             (_, true) => ("inside", Weight::Thick),
@@ -245,36 +282,6 @@ impl Protocol for LamportMutex {
             ));
         }
         pictures
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Req(clock) => {
-                ("req", format!("req {clock}"), format!("I want to enter: my request has time {clock}."))
-            }
-            Msg::Ack => ("ack", "ack".to_owned(), "I have your request.".to_owned()),
-            Msg::Rel => ("rel", "rel (release)".to_owned(), "I have left: take my request out.".to_owned()),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, rule: &Rule) -> String {
-        match rule {
-            Rule::Request => "asks to enter",
-            Rule::Enter => "enters",
-            Rule::Exit => "leaves",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<LamportMutex>>> {
-        vec![Box::new(Exclusion::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // The specification has no faults, only steps in any order. A pause can break the order of a channel: a message that
-        // arrives at the instant at which the pause ends is handled before those that have waited.
-        Promises::invariants(Hazards::of(&[Hazard::Timer, Hazard::Drift])).in_order()
     }
 }
 

@@ -16,7 +16,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Legend, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::sort;
@@ -99,6 +99,10 @@ const LEGEND: Legend = Legend {
 };
 
 impl PaxosTla {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        quiet::<PaxosTla>(nodes.unwrap_or(5))
+    }
+
     fn quorum(&self) -> usize {
         match self.params.quorum {
             0 => usize::from(self.acceptors) / 2 + 1,
@@ -239,13 +243,16 @@ impl Protocol for PaxosTla {
     type Ret = &'static str;
     const NAME: &'static str = "paxos_tla";
     const TITLE: &'static str = "Paxos (Paxos.tla)";
-    const EPOCH: &'static str = "ballot";
-    const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "The specification of Paxos: ballots may begin at any moment, yet no two choose different values";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const LEGEND: Legend = LEGEND;
+    const INFO: Info = Info {
+        chapter: super::CHAPTER,
+        scenario: Some(Self::scenario),
+        epoch: "ballot",
+        legend: LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<PaxosTla, String> {
         let Some(acceptors) = nodes.servers.checked_sub(params.ballots).filter(|&acceptors| acceptors > 0)
@@ -258,10 +265,6 @@ impl Protocol for PaxosTla {
             );
         }
         Ok(PaxosTla { params, acceptors })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        quiet::<PaxosTla>(nodes.unwrap_or(5))
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, PaxosTla>) -> State {
@@ -324,6 +327,51 @@ impl Protocol for PaxosTla {
         enable(ctx, &was, self.enabled(state));
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<PaxosTla>>> {
+        vec![Box::new(Agreement::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // The specification has no disks and no restarts.
+        Promises::invariants(hunted::NO_RESTART)
+    }
+}
+
+impl Words for PaxosTla {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence, epoch) = match msg {
+            Msg::Prepare(ballot) => (
+                "1a",
+                format!("1a {ballot}"),
+                format!("Ballot {ballot} begins. What have you voted for?"),
+                *ballot,
+            ),
+            Msg::Promise(vote) => return promised(*vote),
+            Msg::Accept((ballot, value)) => (
+                "2a",
+                format!("2a {ballot}: v{value}"),
+                format!("Vote for v{value} in ballot {ballot}."),
+                *ballot,
+            ),
+            Msg::Accepted((ballot, value)) => (
+                "2b",
+                format!("2b {ballot}: v{value}"),
+                format!("I have voted for v{value} in ballot {ballot}."),
+                *ballot,
+            ),
+        };
+        MsgView { kind, label, sentence, epoch: Some(u64::from(epoch)), routine: false }
+    }
+
+    fn describe_timer(&self, rule: &Rule) -> String {
+        match rule {
+            Rule::Begin => "begins its ballot".to_owned(),
+            Rule::Propose(value) => format!("proposes v{value}"),
+        }
+    }
+}
+
+impl Pictures for PaxosTla {
     fn status(&self, state: &State, (): &()) -> Status {
         match state {
             State::Proposer { accepted, .. } if accepted.len() >= self.quorum() => {
@@ -375,47 +423,6 @@ impl Protocol for PaxosTla {
             }
             _ => Vec::new(),
         }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence, epoch) = match msg {
-            Msg::Prepare(ballot) => (
-                "1a",
-                format!("1a {ballot}"),
-                format!("Ballot {ballot} begins. What have you voted for?"),
-                *ballot,
-            ),
-            Msg::Promise(vote) => return promised(*vote),
-            Msg::Accept((ballot, value)) => (
-                "2a",
-                format!("2a {ballot}: v{value}"),
-                format!("Vote for v{value} in ballot {ballot}."),
-                *ballot,
-            ),
-            Msg::Accepted((ballot, value)) => (
-                "2b",
-                format!("2b {ballot}: v{value}"),
-                format!("I have voted for v{value} in ballot {ballot}."),
-                *ballot,
-            ),
-        };
-        MsgView { kind, label, sentence, epoch: Some(u64::from(epoch)), routine: false }
-    }
-
-    fn describe_timer(&self, rule: &Rule) -> String {
-        match rule {
-            Rule::Begin => "begins its ballot".to_owned(),
-            Rule::Propose(value) => format!("proposes v{value}"),
-        }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<PaxosTla>>> {
-        vec![Box::new(Agreement::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // The specification has no disks and no restarts.
-        Promises::invariants(hunted::NO_RESTART)
     }
 }
 

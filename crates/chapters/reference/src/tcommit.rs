@@ -13,7 +13,7 @@ use lightcone_sim::ids::{NodeId, Nodes, TimerId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
@@ -71,6 +71,14 @@ impl Manager {
 }
 
 impl TCommit {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        quiet::<TCommit>(nodes.unwrap_or(3))
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        vec![("News that comes too late", too_late())]
+    }
+
     fn learn(&self, state: &mut Manager, from: NodeId, news: RmState, ctx: &mut Ctx<'_, TCommit>) {
         let me = ctx.me();
         state.rm_state[usize::from(from.number())] = news;
@@ -126,20 +134,18 @@ impl Protocol for TCommit {
     type Ret = &'static str;
     const NAME: &'static str = "tcommit";
     const TITLE: &'static str = "Transaction commit (TCommit)";
-    const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "The specification of atomic commit, whose rules are too weak once messages take time";
+    const INFO: Info = Info {
+        chapter: super::CHAPTER,
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: NoParams, nodes: Nodes) -> Result<TCommit, String> {
         if nodes.servers == 0 { Err("there must be a resource manager".to_owned()) } else { Ok(TCommit) }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        quiet::<TCommit>(nodes.unwrap_or(3))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        vec![("News that comes too late", too_late())]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, TCommit>) -> Manager {
@@ -159,6 +165,37 @@ impl Protocol for TCommit {
         enable(ctx, &was, state.enabled());
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<TCommit>>> {
+        vec![Box::new(Consistent::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // The rules assume an instant view of all states, which no run can provide.
+        Promises::invariants(None)
+    }
+}
+
+impl Words for TCommit {
+    fn describe(&self, msg: &RmState) -> MsgView {
+        let label = msg.word().to_owned();
+        let sentence = match msg {
+            RmState::Prepared | RmState::Working => format!("I am {label}."),
+            RmState::Committed | RmState::Aborted => format!("I have {label}."),
+        };
+        MsgView { kind: msg.word(), sentence, label, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, rule: &Rule) -> String {
+        match rule {
+            Rule::Prepare => "prepares",
+            Rule::Commit => "commits",
+            Rule::Abort => "aborts",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for TCommit {
     fn status(&self, state: &Manager, (): &()) -> Status {
         match state.mine() {
             Some(mine) => mine.status(),
@@ -181,33 +218,6 @@ impl Protocol for TCommit {
             .zip(&state.rm_state)
             .map(|(node, other)| Item::new(NodeId::server(node)).version(other.word()));
         vec![Picture::set("knows", known)]
-    }
-
-    fn describe(&self, msg: &RmState) -> MsgView {
-        let label = msg.word().to_owned();
-        let sentence = match msg {
-            RmState::Prepared | RmState::Working => format!("I am {label}."),
-            RmState::Committed | RmState::Aborted => format!("I have {label}."),
-        };
-        MsgView { kind: msg.word(), sentence, label, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, rule: &Rule) -> String {
-        match rule {
-            Rule::Prepare => "prepares",
-            Rule::Commit => "commits",
-            Rule::Abort => "aborts",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<TCommit>>> {
-        vec![Box::new(Consistent::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // The rules assume an instant view of all states, which no run can provide.
-        Promises::invariants(None)
     }
 }
 

@@ -12,7 +12,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Legend, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
@@ -66,6 +66,10 @@ const LEGEND: Legend = Legend {
 };
 
 impl TwoPhase {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        quiet::<TwoPhase>(nodes.unwrap_or(4))
+    }
+
     fn enabled(&self, state: &State, servers: usize) -> Rules<TwoPhase> {
         match state {
             State::Tm { state: RmState::Working, prepared }
@@ -126,10 +130,15 @@ impl Protocol for TwoPhase {
     type Ret = &'static str;
     const NAME: &'static str = "two_phase";
     const TITLE: &'static str = "Two-phase commit (TwoPhase)";
-    const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "The specification of two-phase commit: a transaction manager makes all commit, or all abort";
-    const LEGEND: Legend = LEGEND;
+    const INFO: Info = Info {
+        chapter: super::CHAPTER,
+        scenario: Some(Self::scenario),
+        legend: LEGEND,
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: NoParams, nodes: Nodes) -> Result<TwoPhase, String> {
         match nodes.servers {
@@ -138,10 +147,6 @@ impl Protocol for TwoPhase {
                 Err(format!("a transaction manager and 1 to 31 resource managers, not {servers} servers"))
             }
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        quiet::<TwoPhase>(nodes.unwrap_or(4))
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, TwoPhase>) -> State {
@@ -192,6 +197,38 @@ impl Protocol for TwoPhase {
         enable(ctx, &was, self.enabled(state, ctx.server_count()));
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<TwoPhase>>> {
+        vec![Box::new(Consistent::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // The specification has no disks and no restarts.
+        Promises::invariants(hunted::NO_RESTART)
+    }
+}
+
+impl Words for TwoPhase {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, sentence) = match msg {
+            Msg::Prepared => ("Prepared", "I am prepared: I can commit."),
+            Msg::Commit => ("Commit", "All are prepared. Commit."),
+            Msg::Abort => ("Abort", "The transaction is off. Abort."),
+        };
+        MsgView { kind, sentence: sentence.to_owned(), label: kind.to_owned(), epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, rule: &Rule) -> String {
+        match rule {
+            Rule::TmCommit => "commits",
+            Rule::TmAbort => "loses patience and aborts",
+            Rule::RmPrepare => "prepares",
+            Rule::RmChooseToAbort => "aborts by itself",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for TwoPhase {
     fn status(&self, state: &State, (): &()) -> Status {
         match state {
             State::Tm { state: RmState::Working, .. } => {
@@ -235,34 +272,6 @@ impl Protocol for TwoPhase {
             Some(State::Idle) | None => return Vec::new(),
         };
         vec![specified, Picture::value("state", Item::new(words))]
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, sentence) = match msg {
-            Msg::Prepared => ("Prepared", "I am prepared: I can commit."),
-            Msg::Commit => ("Commit", "All are prepared. Commit."),
-            Msg::Abort => ("Abort", "The transaction is off. Abort."),
-        };
-        MsgView { kind, sentence: sentence.to_owned(), label: kind.to_owned(), epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, rule: &Rule) -> String {
-        match rule {
-            Rule::TmCommit => "commits",
-            Rule::TmAbort => "loses patience and aborts",
-            Rule::RmPrepare => "prepares",
-            Rule::RmChooseToAbort => "aborts by itself",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<TwoPhase>>> {
-        vec![Box::new(Consistent::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // The specification has no disks and no restarts.
-        Promises::invariants(hunted::NO_RESTART)
     }
 }
 

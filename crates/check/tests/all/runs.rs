@@ -13,8 +13,8 @@ const MAX_EVENTS: u64 = 50_000;
 fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
     let mut busy = (entry.scenario)(None);
     busy.workload.clients = busy.workload.clients.max(2);
-    busy.workload.ops = entry.ops.iter().map(|op| WeightedOp { op: (*op).to_owned(), weight: 1 }).collect();
-    let examples = (entry.examples)().into_iter().map(|(_, scenario)| scenario);
+    busy.workload.ops = entry.info.ops.iter().map(|op| WeightedOp { op: (*op).to_owned(), weight: 1 }).collect();
+    let examples = (entry.info.examples)().into_iter().map(|(_, scenario)| scenario);
     [(entry.scenario)(None), busy].into_iter().chain(examples).collect()
 }
 

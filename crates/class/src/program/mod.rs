@@ -147,7 +147,7 @@ impl Problem {
         let mut scenario = program::scenario(entry, source);
         scenario.params.insert(RULES.to_owned(), self.rules.as_str().into());
         scenario.params.insert(EXERCISE.to_owned(), self.as_param());
-        (entry.fit)(&mut scenario);
+        (entry.info.fit)(&mut scenario);
         scenario
     }
 

@@ -28,7 +28,7 @@ impl Referee {
             _ => None,
         });
         let mut calls: Vec<String> = calls.collect();
-        calls.extend(self.entry.ops.iter().take(2).map(|&op| op.to_owned()));
+        calls.extend(self.entry.info.ops.iter().take(2).map(|&op| op.to_owned()));
 
         let mut found: Vec<Verdict> = Vec::new();
         for attempt in 0..tries {

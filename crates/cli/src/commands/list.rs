@@ -26,13 +26,13 @@ pub(super) fn run(registry: &[ProtocolEntry], out: &mut dyn Write) -> Result<Cod
             writeln!(out, "    {setting:<width$}  {meaning}")?;
         }
         if let Some(connected) = entry.connected {
-            let own = |name: &str| name == TRANSPORT || entry.params.iter().any(|(known, _)| *known == name);
+            let own = |name: &str| name == TRANSPORT || entry.info.params.iter().any(|(known, _)| *known == name);
             let more = connected().params.iter().map(|(name, _)| *name).filter(|name| !own(name));
             let more: Vec<&str> = more.collect();
             writeln!(out, "    --transport connections, with {}", more.join(", "))?;
         }
-        if !entry.ops.is_empty() {
-            writeln!(out, "    operations: {}", entry.ops.join(", "))?;
+        if !entry.info.ops.is_empty() {
+            writeln!(out, "    operations: {}", entry.info.ops.join(", "))?;
         }
     }
     Ok(Code::Fine)

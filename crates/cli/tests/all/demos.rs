@@ -51,7 +51,7 @@ fn broken_variants(entry: &ProtocolEntry) -> Vec<String> {
     let scenario = (entry.scenario)(None);
     let run = (entry.start)(scenario.clone()).unwrap();
     let error = (entry.check_params)(serde_json::json!({ VARIANT: "?" }), scenario.node_set()).err();
-    let listed = entry.params.iter().filter(|(name, _)| *name == VARIANT).map(|(_, words)| *words);
+    let listed = entry.info.params.iter().filter(|(name, _)| *name == VARIANT).map(|(_, words)| *words);
     let text = listed.chain(error.as_deref()).collect::<Vec<_>>().join(" ");
 
     let mut names: Vec<&str> = text.split(|c: char| !c.is_alphanumeric() && c != '-').collect();

@@ -80,7 +80,7 @@ fn a_link_brings_its_own_view_and_playhead() {
 #[test]
 fn a_violated_run_is_drawn_all_the_same() {
     let raft = lightcone_protocols::find("raft").expect("Raft");
-    let codes: Vec<i32> = (raft.examples)()
+    let codes: Vec<i32> = (raft.info.examples)()
         .into_iter()
         .map(|(_, scenario)| {
             let said = lightcone_reading(

@@ -5,7 +5,7 @@ use serde_json::Value;
 fn broken() -> String {
     let raft = lightcone_protocols::find("raft").expect("Raft");
     let examples =
-        (raft.examples)().into_iter().map(|(_, scenario)| serde_json::to_string(&scenario).expect("JSON"));
+        (raft.info.examples)().into_iter().map(|(_, scenario)| serde_json::to_string(&scenario).expect("JSON"));
     let violated =
         examples.into_iter().find(|scenario| lightcone_reading(scenario, &["hash", "-"]).code == 1);
     violated.expect("one of the examples breaks an invariant")

@@ -15,7 +15,7 @@ fn the_list_names_every_protocol_and_every_parameter() {
     let list = printed(&["list"]);
     for entry in lightcone_protocols::all() {
         assert!(list.contains(entry.name) && list.contains(entry.title) && list.contains(entry.summary));
-        for (parameter, meaning) in entry.params {
+        for (parameter, meaning) in entry.info.params {
             assert!(list.contains(parameter) && list.contains(meaning), "{parameter} of {}", entry.name);
         }
     }

@@ -123,7 +123,7 @@ fn who_is_down_or_stands_still_is_told_by_more_than_a_colour() {
 #[test]
 fn a_leader_that_was_superseded_is_told_to_be_stale() {
     let entry = lightcone_protocols::find("raft").expect("raft");
-    let example = (entry.examples)().into_iter().find(|(title, _)| title.starts_with("A leader cut off"));
+    let example = (entry.info.examples)().into_iter().find(|(title, _)| title.starts_with("A leader cut off"));
     let session = run(example.expect("the example").1);
     assert_eq!(count(&at(&*session, Ns::ms(1_900)), "node-stale"), 0);
     assert_eq!(count(&at(&*session, Ns::ms(3_500)), "node-stale"), 1);

@@ -187,7 +187,7 @@ fn the_selected_event_is_gold_its_cones_are_regions_and_the_rest_dim() {
 fn long_sweep_every_protocol_draws_in_every_scale_and_flow() {
     for entry in sample(lightcone_protocols::all()) {
         let scenarios =
-            std::iter::once((entry.scenario)(None)).chain((entry.examples)().into_iter().map(|e| e.1));
+            std::iter::once((entry.scenario)(None)).chain((entry.info.examples)().into_iter().map(|e| e.1));
         for scenario in sample(scenarios) {
             let scenario = Scenario { until: scenario.until.min(Ns::s(2)), ..scenario };
             let session = run(scenario);

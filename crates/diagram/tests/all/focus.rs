@@ -180,7 +180,7 @@ fn the_default_is_all_of_a_short_span_and_the_highlight_of_a_long_one() {
 
 #[test]
 fn the_default_shows_a_violation_in_one_sentence_with_its_evidence() {
-    let examples = (lightcone_protocols::find("raft").expect("raft").examples)();
+    let examples = (lightcone_protocols::find("raft").expect("raft").info.examples)();
     let session =
         run(examples.into_iter().find(|(name, _)| name.contains("not persisted")).expect("an example").1);
     let broken = &session.trace().violations()[0];

@@ -14,7 +14,7 @@ fn servers(session: &dyn Session) -> Vec<NodeId> {
 
 fn example(protocol: &str, title: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(protocol).expect("a protocol of this name");
-    let found = (entry.examples)().into_iter().find(|(name, _)| name.starts_with(title));
+    let found = (entry.info.examples)().into_iter().find(|(name, _)| name.starts_with(title));
     run(found.expect("an example of this title").1)
 }
 

@@ -14,7 +14,7 @@ use lightcone_test_data::sample;
 
 fn example(protocol: &str, title: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(protocol).expect("a protocol of this name");
-    let found = (entry.examples)().into_iter().find(|(name, _)| name.contains(title));
+    let found = (entry.info.examples)().into_iter().find(|(name, _)| name.contains(title));
     run(found.expect("an example of this title").1)
 }
 
@@ -156,7 +156,7 @@ fn numbers_on_the_axis_go_in_even_steps_and_are_all_as_precise() {
 #[test]
 fn long_sweep_numbers_on_the_axis_do_not_run_into_each_other() {
     for entry in sample(lightcone_protocols::all()) {
-        for (title, scenario) in (entry.examples)() {
+        for (title, scenario) in (entry.info.examples)() {
             let session = run(scenario);
             for flow in [Flow::LeftToRight, Flow::TopToBottom] {
                 let view = View { flow, ..View::default() };
@@ -336,7 +336,7 @@ fn a_label_that_finds_no_room_is_told_by_its_arrow() {
 #[test]
 fn long_sweep_a_new_role_is_never_told_by_a_number_alone() {
     for entry in sample(lightcone_protocols::all()) {
-        for (title, scenario) in (entry.examples)() {
+        for (title, scenario) in (entry.info.examples)() {
             let session = run(scenario);
             for flow in [Flow::LeftToRight, Flow::TopToBottom] {
                 let (_, scene) = at_end_of(&*session, View { flow, ..View::default() }, Ns::s(60));

@@ -7,7 +7,7 @@ use super::{BadLink, Document};
 use crate::text::push_encoded;
 
 /// Compiles a text of moves into a document. The document opens in the story view, with the protocol's default view
-/// options (`Protocol::OPENS_WITH`).
+/// options (`Info::opens_with`).
 pub fn from_moves(text: &str, registry: &[ProtocolEntry]) -> Result<Document, BadLink> {
     let scenario = lightcone_moves::read(text, registry).map_err(|bad| BadLink::Damaged(bad.to_string()))?;
     of_moves(scenario, registry)
@@ -40,7 +40,7 @@ pub fn moves_fragment(text: &str) -> String {
 /// code is not loaded yet.
 pub(super) fn tidy(scenario: Scenario, registry: &[ProtocolEntry]) -> Result<Scenario, BadLink> {
     let entry = entry_of(&scenario, registry)?;
-    if !entry.carried(&scenario.params).is_loaded() {
+    if !entry.carried(&scenario.params).is_loaded {
         return Ok(scenario);
     }
     lightcone_moves::tidy(scenario, entry).map_err(BadLink::Damaged)

@@ -79,7 +79,7 @@ fn random_run(seed: u64) -> (Box<dyn Session>, Ns) {
     };
     let calm = start(&scenario);
     scenario.until = Ns(calm.trace().reached().0.max(1));
-    random.add_faults(&mut scenario, calm.as_ref(), entry.ops);
+    random.add_faults(&mut scenario, calm.as_ref(), entry.info.ops);
     let session = start(&scenario);
     let until = session.trace().reached();
     (session, until)
@@ -226,7 +226,7 @@ fn spans_have_identities_of_their_own_and_parents_that_exist() {
 /// The run that `exports/breaks.rs` was copied from: the first example of Raft in which an invariant breaks.
 fn broken_run() -> Box<dyn Session> {
     let raft = lightcone_protocols::find("raft").expect("Raft");
-    let mut runs = (raft.examples)().into_iter().map(|(_, scenario)| run(&scenario));
+    let mut runs = (raft.info.examples)().into_iter().map(|(_, scenario)| run(&scenario));
     runs.find(|session| !session.trace().violations().is_empty()).expect("one that breaks")
 }
 

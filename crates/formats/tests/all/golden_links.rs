@@ -80,7 +80,7 @@ fn documents() -> Vec<Document> {
     let mut edited = Document::from(everything());
     sealed_at(&mut edited, "7.5s");
     documents.push(edited);
-    let examples = lightcone_protocols::all().iter().filter_map(|entry| (entry.examples)().pop());
+    let examples = lightcone_protocols::all().iter().filter_map(|entry| (entry.info.examples)().pop());
     for (_, scenario) in examples {
         let mut example = Document::from(scenario);
         sealed_at(&mut example, "3s");

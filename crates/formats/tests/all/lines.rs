@@ -117,7 +117,7 @@ fn a_shorter_look_shows_nothing_of_what_comes_later() {
 #[test]
 fn a_violation_follows_the_event_that_broke_the_invariant() {
     let entry = lightcone_protocols::find("raft").expect("Raft");
-    let broken = (entry.examples)().into_iter().map(|(_, scenario)| scenario);
+    let broken = (entry.info.examples)().into_iter().map(|(_, scenario)| scenario);
     let mut found = 0;
     for scenario in broken {
         let session = run(&scenario);

@@ -24,7 +24,7 @@ impl Wait {
         let usual = (entry.default_params)();
         let durations = entry.durations();
         let mut waits = Vec::new();
-        for &(name, _) in entry.params {
+        for &(name, _) in entry.info.params {
             let value = scenario.params.get(name).unwrap_or(&usual[name]);
             collect(name.to_owned(), value, durations.contains(&name), &mut waits);
         }

@@ -19,15 +19,14 @@ mod usual;
 
 use std::marker::PhantomData;
 
-use lightcone_sim::call::{Answer, Request};
+use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::given::Given;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Legend, Picture};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View, call_words};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::{Awaited, Ctx, Event, Info, LogView, MsgView, Parts, Pictures, Words, Protocol, Status, View, call_words};
 use lightcone_sim::sorted::Map;
 
 pub use end::End;
@@ -43,9 +42,6 @@ pub struct Connected<P, U = Alone> {
     inside: P,
     usual: PhantomData<fn() -> U>,
 }
-
-/// The size in bytes of a segment without a payload.
-const HEADER: u32 = 100;
 
 /// A node's state: the inner protocol's state and the node's connection endpoints.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -72,10 +68,12 @@ pub enum Timer<T> {
 }
 
 impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
-    const MEANINGS: [Meaning; 24] = joined(&MEANINGS, P::PARAMS);
+    const MEANINGS: [Meaning; 24] = joined(&MEANINGS, P::INFO.params);
 }
 
-impl<P: Protocol, U: ConnectionDefaults> Layer<P> for Connected<P, U> {
+impl<P: Protocol, U: ConnectionDefaults> Layer for Connected<P, U> {
+    type Inner = P;
+
     fn inside(&self) -> &P {
         &self.inside
     }
@@ -88,6 +86,14 @@ impl<P: Protocol, U: ConnectionDefaults> Layer<P> for Connected<P, U> {
         &mut host.inside
     }
 
+    fn message_inside(segment: &Self::Msg) -> Option<&P::Msg> {
+        segment.message()
+    }
+
+    fn with_message(segment: &Self::Msg, inside: P::Msg) -> Self::Msg {
+        segment.carrying(inside)
+    }
+
     fn timer_of(timer: P::Timer) -> Timer<P::Timer> {
         Timer::Inside(timer)
     }
@@ -97,6 +103,7 @@ impl<P: Protocol, U: ConnectionDefaults> Layer<P> for Connected<P, U> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
     type Params = LayerParams<Settings<U>, P::Params>;
     type State = Host<P::State, P::Msg>;
@@ -107,41 +114,18 @@ impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
     type Ret = P::Ret;
     const NAME: &'static str = P::NAME;
     const TITLE: &'static str = P::TITLE;
-    const CHAPTER: &'static str = P::CHAPTER;
     const SUMMARY: &'static str = P::SUMMARY;
-    const PARAMS: &'static [Meaning] = Self::MEANINGS.split_at(MEANINGS.len() + P::PARAMS.len()).0;
-    const IS_DURATION: fn(&str) -> bool = |param| matches!(param, "rto" | "read") || P::IS_DURATION(param);
-    const LEGEND: Legend = P::LEGEND;
-    const OPS: &'static [&'static str] = P::OPS;
-    const BUTTONS: &'static [&'static str] = P::BUTTONS;
-    const SPOKEN: &'static [(&'static str, &'static str)] = P::SPOKEN;
-    const EPOCH: &'static str = P::EPOCH;
-    const SWITCHES: &'static [&'static str] = P::SWITCHES;
-    const CHOICES: &'static [(&'static str, &'static [&'static str])] = P::CHOICES;
-    const OPENS_WITH: &'static [&'static str] = P::OPENS_WITH;
-    const OPERATOR_OPS: &'static [&'static str] = P::OPERATOR_OPS;
-    const PLAIN_CLIENTS: bool = P::PLAIN_CLIENTS;
+    const INFO: Info = Info {
+        params: Self::MEANINGS.split_at(MEANINGS.len() + P::INFO.params.len()).0,
+        is_duration: |param| matches!(param, "rto" | "read") || (const { P::INFO.is_duration })(param),
+        ..P::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures().with_forgery();
 
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String> {
         let Settings(options, _) = params.layer;
         options.check()?;
         Ok(Connected { options, inside: P::new(params.inside, nodes)?, usual: PhantomData })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        P::scenario(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        P::examples()
-    }
-
-    fn switch_on(&mut self, name: &str) {
-        self.inside.switch_on(name);
-    }
-
-    fn choose(&mut self, name: &str, value: &str) -> Result<(), String> {
-        self.inside.choose(name, value)
     }
 
     fn start_from(&mut self, given: &Given, nodes: Nodes) -> Result<(), String> {
@@ -166,93 +150,6 @@ impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
         }
     }
 
-    fn status(&self, host: &Self::State, disk: &P::Stable) -> Status {
-        self.inside.status(&host.inside, disk)
-    }
-
-    fn epoch_name(&self, epoch: u64) -> String {
-        self.inside.epoch_name(epoch)
-    }
-
-    fn view(&self, host: &Self::State, disk: &P::Stable) -> View {
-        let mut view = self.inside.view(&host.inside, disk);
-        for (&peer, end) in &host.ends {
-            view = view.field("connection", end.summary().in_words(peer));
-        }
-        let view = if host.broken > 0 { view.field("broken", host.broken) } else { view };
-        if host.given_up > 0 { view.field("given up", host.given_up) } else { view }
-    }
-
-    fn log(&self, host: Option<&Self::State>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
-        self.inside.log(host.map(|host| &host.inside), disk, before, count)
-    }
-
-    fn pictures(&self, host: Option<&Self::State>, disk: &P::Stable) -> Vec<Picture> {
-        let mut pictures = self.inside.pictures(host.map(|host| &host.inside), disk);
-        let ends = host.into_iter().flat_map(|host| &host.ends);
-        pictures.extend(end::picture(&mut ends.map(|(_, end)| end.summary())));
-        pictures
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        self.inside.pseudocode()
-    }
-
-    fn describe(&self, msg: &Segment<P::Msg>) -> MsgView {
-        msg.describe(|msg| self.inside.describe(msg), U::COLOURS)
-    }
-
-    fn label_words(&self, segment: &Segment<P::Msg>) -> Option<String> {
-        let msg = segment.message()?;
-        let view = self.inside.describe(msg);
-        let label = match self.inside.label_words(msg) {
-            Some(words) => words,
-            None => call_words::<P>(&view.label.parse::<P::Op>().ok()?),
-        };
-        Some(segment.describe(|_| MsgView { label: label.clone(), ..view.clone() }, false).label)
-    }
-
-    fn size(&self, msg: &Segment<P::Msg>) -> u32 {
-        msg.message().map_or(HEADER, |msg| self.inside.size(msg))
-    }
-
-    fn facts(&self, msg: &Segment<P::Msg>) -> Vec<(&'static str, i64)> {
-        msg.message().map_or(Vec::new(), |msg| self.inside.facts(msg))
-    }
-
-    fn with_fact(&self, msg: &Segment<P::Msg>, name: &str, value: i64) -> Option<Segment<P::Msg>> {
-        Some(msg.carrying(self.inside.with_fact(msg.message()?, name, value)?))
-    }
-
-    fn describe_timer(&self, timer: &Self::Timer) -> String {
-        match timer {
-            Timer::Inside(timer) => self.inside.describe_timer(timer),
-            Timer::Retransmission(peer) => format!("retransmission to {peer}"),
-            Timer::Read(peer) => format!("read from {peer}"),
-        }
-    }
-
-    fn timer_name(&self, timer: &Self::Timer) -> String {
-        match timer {
-            Timer::Inside(timer) => self.inside.timer_name(timer),
-            Timer::Retransmission(_) => "retransmission-to".to_owned(),
-            Timer::Read(_) => "read-from".to_owned(),
-        }
-    }
-
-    fn awaited(&self, timer: &Self::Timer) -> Option<Awaited> {
-        let Timer::Inside(timer) = timer else { return None };
-        self.inside.awaited(timer)
-    }
-
-    fn typed_request(&self, op: &P::Op) -> Request {
-        self.inside.typed_request(op)
-    }
-
-    fn typed_answer(&self, ret: &P::Ret) -> Option<Answer> {
-        self.inside.typed_answer(ret)
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         self.monitors_inside()
     }
@@ -263,6 +160,92 @@ impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
 
     fn promises(&self) -> Promises {
         self.inside.promises()
+    }
+}
+
+#[deny(clippy::missing_trait_methods)]
+impl<P: Protocol, U: ConnectionDefaults> Words for Connected<P, U> {
+    fn epoch_name(&self, epoch: u64) -> String {
+        Parts::words(&self.inside).epoch_name(epoch)
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Parts::words(&self.inside).pseudocode()
+    }
+
+    fn describe(&self, msg: &Segment<P::Msg>) -> MsgView {
+        msg.describe(|msg| Parts::words(&self.inside).describe(msg), U::COLOURS)
+    }
+
+    fn label_words(&self, segment: &Segment<P::Msg>) -> Option<String> {
+        let msg = segment.message()?;
+        let view = Parts::words(&self.inside).describe(msg);
+        let label = match Parts::words(&self.inside).label_words(msg) {
+            Some(words) => words,
+            None => call_words::<P>(&view.label.parse::<P::Op>().ok()?),
+        };
+        Some(segment.describe(|_| MsgView { label: label.clone(), ..view.clone() }, false).label)
+    }
+
+    fn describe_timer(&self, timer: &Timer<P::Timer>) -> String {
+        match timer {
+            Timer::Inside(timer) => Parts::words(&self.inside).describe_timer(timer),
+            Timer::Retransmission(peer) => format!("retransmission to {peer}"),
+            Timer::Read(peer) => format!("read from {peer}"),
+        }
+    }
+
+    fn timer_name(&self, timer: &Timer<P::Timer>) -> String {
+        match timer {
+            Timer::Inside(timer) => Parts::words(&self.inside).timer_name(timer),
+            Timer::Retransmission(_) => "retransmission-to".to_owned(),
+            Timer::Read(_) => "read-from".to_owned(),
+        }
+    }
+
+    fn awaited(&self, timer: &Timer<P::Timer>) -> Option<Awaited> {
+        let Timer::Inside(timer) = timer else { return None };
+        Parts::words(&self.inside).awaited(timer)
+    }
+}
+
+#[deny(clippy::missing_trait_methods)]
+impl<P: Protocol, U: ConnectionDefaults> Pictures for Connected<P, U> {
+    fn status(&self, host: &Host<P::State, P::Msg>, disk: &P::Stable) -> Status {
+        Parts::pictures(&self.inside).status(&host.inside, disk)
+    }
+
+    fn view(&self, host: &Host<P::State, P::Msg>, disk: &P::Stable) -> View {
+        let mut view = Parts::pictures(&self.inside).view(&host.inside, disk);
+        for (&peer, end) in &host.ends {
+            view = view.field("connection", end.summary().in_words(peer));
+        }
+        let view = if host.broken > 0 { view.field("broken", host.broken) } else { view };
+        if host.given_up > 0 { view.field("given up", host.given_up) } else { view }
+    }
+
+    fn log(&self, host: Option<&Host<P::State, P::Msg>>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
+        Parts::pictures(&self.inside).log(host.map(|host| &host.inside), disk, before, count)
+    }
+
+    fn pictures(&self, host: Option<&Host<P::State, P::Msg>>, disk: &P::Stable) -> Vec<Picture> {
+        let mut pictures = Parts::pictures(&self.inside).pictures(host.map(|host| &host.inside), disk);
+        let ends = host.into_iter().flat_map(|host| &host.ends);
+        pictures.extend(end::picture(&mut ends.map(|(_, end)| end.summary())));
+        pictures
+    }
+
+    fn correction(&self, host: &Host<P::State, P::Msg>) -> i64 {
+        Parts::pictures(&self.inside).correction(&host.inside)
+    }
+
+    /// An illustration reads the run's states and messages, which here have the layer's types.
+    fn illustration_kind(&self) -> Option<Kind> {
+        None
+    }
+
+    fn illustrate(&self, _: &mut Replay<'_, Self>) -> Option<Illustration> {
+        None
     }
 }
 

@@ -7,7 +7,7 @@ pub mod progress;
 mod spoken;
 pub mod whole;
 
-/// For [`Protocol::SPOKEN`](lightcone_sim::protocol::Protocol::SPOKEN): the words for labels that quote a transaction's
+/// For [`Info::spoken`](lightcone_sim::protocol::Info::spoken): the words for labels that quote a transaction's
 /// step.
 pub const SPOKEN_STEPS: &[(&str, &str)] = &[
     ("r {}", "read {}"),

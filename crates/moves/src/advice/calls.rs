@@ -33,7 +33,7 @@ const SMALL_WORDS: &str = "a an the to at on from of for and with by in into it 
 /// The calls that the sentence may mean, likeliest first, without their nodes.
 fn ops(player: &Player<'_>, sentence: &Sentence) -> Vec<String> {
     let language = player.language();
-    let examples = language.entry.ops;
+    let examples = language.entry.info.ops;
     let verb_of = |op: &'static str| op.split(' ').next().unwrap_or(op);
     let words: Vec<String> = sentence.words().map(str::to_ascii_lowercase).collect();
 

@@ -36,7 +36,7 @@ pub(super) fn started<'a>(
     base: Option<&Scenario>,
 ) -> Result<(&'a ProtocolEntry, Scenario), String> {
     let (entry, scenario) = setup::read_edited(line, registry, base)?;
-    if entry.carried(&scenario.params).is_loaded() {
+    if entry.carried(&scenario.params).is_loaded {
         (entry.start)(scenario.clone()).map_err(|bad| bad.0)?;
     }
     Ok((entry, scenario))
@@ -66,7 +66,7 @@ pub(super) fn nearest(line: &str, registry: &[ProtocolEntry], base: Option<&Scen
     let listed =
         split_outside_brackets(&listed, ",").into_iter().flat_map(|it| split_outside_brackets(it, " and "));
     let assigned = lower.split([' ', ',', '(', ')']).filter(|word| word.len() > 2 && word.contains('='));
-    let switches = entry.params.iter().filter_map(|(name, _)| switch(name, &words));
+    let switches = entry.info.params.iter().filter_map(|(name, _)| switch(name, &words));
     let wishes = count.map(|count| format!("{count} servers")).into_iter();
 
     let with = |settings: &[String]| match settings {
@@ -139,6 +139,6 @@ fn protocol<'a>(words: &[&str], registry: &'a [ProtocolEntry]) -> Option<&'a Pro
 fn respelled(setting: &str, entry: &ProtocolEntry) -> String {
     let (key, value) = setting.split_once('=').unwrap_or((setting, "true"));
     let distance = |name: &&str| strsim::osa_distance(&letters(name), &letters(key));
-    let near = entry.params.iter().map(|(name, _)| *name).filter(|name| distance(name) * 3 < name.len());
+    let near = entry.info.params.iter().map(|(name, _)| *name).filter(|name| distance(name) * 3 < name.len());
     near.min_by_key(distance).map_or(setting.to_owned(), |name| format!("{name} = {}", value.trim()))
 }

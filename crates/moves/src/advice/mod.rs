@@ -110,7 +110,7 @@ fn mend<'a>(
             setup::read_edited(&nearest?, registry, base).ok()?
         }
     };
-    if !entry.carried(&scenario.params).is_loaded() {
+    if !entry.carried(&scenario.params).is_loaded {
         checked.scenario = checked.errors.is_empty().then_some(scenario);
         return None;
     }

@@ -102,7 +102,7 @@ fn moves(player: &Player<'_>, typed: &str) -> Vec<String> {
     let up = |words| each(&[Condition::Up], words);
 
     let typed_call = typed.trim_end_matches(" at").trim_end_matches(" a").to_owned();
-    let examples = language.entry.ops.iter().filter(|_| !language.entry.is_program());
+    let examples = language.entry.info.ops.iter().filter(|_| !language.entry.is_program());
     let ops = examples.clone().take(2).map(|op| language.entry.spoken_call(op));
     let more_ops = examples.flat_map(|op| [language.entry.spoken_call(op), (*op).to_owned()]);
     let at = |op: String| {

@@ -124,7 +124,7 @@ impl Puzzle {
     pub fn start(&mut self, registry: &[ProtocolEntry]) -> Result<Scenario, BadMoves> {
         let start = read_demo(&self.given(), registry, None)?;
         let entry = registry.iter().find(|entry| entry.name == start.protocol);
-        let Some(entry) = entry.filter(|entry| entry.carried(&start.params).is_loaded()) else {
+        let Some(entry) = entry.filter(|entry| entry.carried(&start.params).is_loaded) else {
             return Ok(start);
         };
         if !start.has_moves() || entry.is_program() {

@@ -166,7 +166,7 @@ impl Language<'_> {
     /// The first words of the protocol's calls, written and spoken.
     pub fn verbs(self) -> Vec<&'static str> {
         let spoken = self.entry.spoken_verbs();
-        let calls = self.entry.ops.iter().copied().chain(spoken).chain(COMMON_VERBS.map(|(verb, _)| verb));
+        let calls = self.entry.info.ops.iter().copied().chain(spoken).chain(COMMON_VERBS.map(|(verb, _)| verb));
         calls.filter_map(|call| call.split(' ').next()).collect()
     }
 
@@ -226,7 +226,7 @@ impl Language<'_> {
                 || is_node(word) && (!is_placed && place == 1 || is_open_ended(self, &op) && !is_alone)
         };
         let is_exact =
-            self.entry.ops.contains(&op.as_str()) || typed != without_quotes(typed) && !is_sentence;
+            self.entry.info.ops.contains(&op.as_str()) || typed != without_quotes(typed) && !is_sentence;
         let stray = (usize::from(!is_sentence)..words.len()).find(|&place| is_stray(place) && is_free(place));
 
         match stray.map(|place| words[place..].join(" ")).or_else(|| self.clause_within(&op)) {

@@ -41,7 +41,7 @@ fn random_move(random: &mut SplitMix64, entry: &ProtocolEntry, run: &dyn Session
     moves.truncate(if run.scenario().nodes > 1 { 3 } else { 0 });
     moves.push(Gesture::Act(if is_up(node) { Action::Crash { node } } else { Action::Recover { node } }));
     moves.extend(is_up(node).then_some(Gesture::Act(Action::Pause { node, vm: false })));
-    moves.extend(pick(random, entry.ops).map(|op| Gesture::Call(op.to_owned(), node)));
+    moves.extend(pick(random, entry.info.ops).map(|op| Gesture::Call(op.to_owned(), node)));
 
     let timers = run.pending(now).into_iter().filter_map(|it| match it.what {
         PendingItem::Timer(timer) if is_up(timer.node) => Some(Gesture::Act(Action::Fire { timer })),

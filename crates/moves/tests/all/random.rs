@@ -31,7 +31,7 @@ fn gesture(
     });
 
     Some(match random.next_u32() % 16 {
-        0..=3 => Gesture::Call(pick(random, entry.ops)?.to_owned(), node),
+        0..=3 => Gesture::Call(pick(random, entry.info.ops)?.to_owned(), node),
         4..=6 => Gesture::Act(pick(random, &timers.collect::<Vec<_>>())?),
         7..=9 => {
             Gesture::Fate(pick(random, &under_way(session, now))?, pick(random, &[Fate::Late, Fate::Lost])?)

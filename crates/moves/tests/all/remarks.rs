@@ -100,7 +100,7 @@ fn a_timed_demo_keeps_its_example_and_stops_at_its_notes() {
     let demo = read(
         "raft, example \"the leader crashes\"\nask: Who leads?\n1 s pass\nnote: One.\n500 ms pass\nnote: Two.",
     );
-    let examples = (find("raft").unwrap().examples)();
+    let examples = (find("raft").unwrap().info.examples)();
     let (_, example) = examples.iter().find(|(title, _)| *title == "The leader crashes").unwrap();
     assert_eq!((&demo.script, demo.until), (&example.script, Ns::ms(1_500)));
 

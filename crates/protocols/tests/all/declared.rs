@@ -18,24 +18,17 @@ fn usual_run(protocol: &str) -> Box<dyn Session> {
 fn the_help_of_each_duration_names_its_unit() {
     let connected = all().iter().filter_map(|entry| Some(entry.connected?()));
     for entry in all().iter().chain(connected) {
-        let in_ns = entry.params.iter().filter(|(_, help)| help.contains(" in ns"));
+        let in_ns = entry.info.params.iter().filter(|(_, help)| help.contains(" in ns"));
         assert_eq!(entry.durations(), in_ns.map(|&(name, _)| name).collect::<Vec<_>>(), "{}", entry.name);
     }
-}
-
-#[test]
-fn the_help_decides_only_where_nothing_is_declared() {
-    let params = &[("think_max", "a while"), ("other", "a time, in ns")];
-    assert_eq!(ProtocolEntry { params, ..*find("chat").unwrap() }.durations(), ["think_max"]);
-    assert_eq!(ProtocolEntry { params, ..ProtocolEntry::elsewhere("", "", "") }.durations(), ["other"]);
 }
 
 #[test]
 fn each_button_is_an_operation() {
     assert_eq!(find("ids").unwrap().buttons(), ["new 1", "find"]);
     for entry in all() {
-        for button in entry.buttons() {
-            assert_eq!((entry.check_op)(&button.replace("{n}", "1")), Ok(()), "{}", entry.name);
+        for button in entry.info.buttons {
+            assert_eq!((entry.check_op)(&button.replace("{n}", "1")).err(), None, "{}", entry.name);
         }
     }
 }
@@ -49,7 +42,7 @@ fn saved_stretch_keys_still_name_their_timers() {
         for key in keys.split(' ') {
             assert!(
                 timers.keys().any(|name| name == key),
-                "{protocol}: keep `{key}` with `Protocol::timer_name`"
+                "{protocol}: keep `{key}` with `Words::timer_name`"
             );
         }
     }

@@ -9,7 +9,7 @@ use lightcone_kit::replicated::{Op, Ret};
 use lightcone_protocols::find;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::promise::{Guarantee, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Effect, Event, Protocol, Status};
+use lightcone_sim::protocol::{Parts, Pictures, Ctx, Effect, Event, Protocol, Status};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload};
 use lightcone_sim::time::Ns;
@@ -89,6 +89,7 @@ impl Protocol for Forgetful {
     const NAME: &'static str = "forgetful";
     const TITLE: &'static str = "Raft with forgetful clients";
     const SUMMARY: &'static str = "After a time-out, a client always asks the next server.";
+    const PARTS: Parts<Self> = Parts::NONE.with_pictures();
 
     fn new(params: raft::Params, nodes: Nodes) -> Result<Forgetful, String> {
         Raft::new(params, nodes).map(Forgetful)
@@ -115,12 +116,14 @@ impl Protocol for Forgetful {
         as_raft(ctx, |ctx| self.0.on(state, event, ctx));
     }
 
-    fn status(&self, state: &raft::State, disk: &raft::Stable) -> Status {
-        self.0.status(state, disk)
-    }
-
     fn promises(&self) -> Promises {
         Promises::default().service_during_faults(Hazards::ASYNCHRONOUS).workload(STORE)
+    }
+}
+
+impl Pictures for Forgetful {
+    fn status(&self, state: &raft::State, disk: &raft::Stable) -> Status {
+        self.0.status(state, disk)
     }
 }
 

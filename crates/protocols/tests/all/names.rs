@@ -96,7 +96,7 @@ fn a_layer_of_connections_has_no_parameter_that_the_protocol_has_too() {
         let names = |params: serde_json::Value| params.as_object().map_or(0, serde_json::Map::len);
         let usual = |entry: &lightcone_sim::registry::ProtocolEntry| names((entry.default_params)());
         assert_eq!(usual(connected()), usual(entry) + 6, "{}", entry.name);
-        assert_eq!(connected().params.len(), entry.params.len() + 6, "{}", entry.name);
+        assert_eq!(connected().params.len(), entry.info.params.len() + 6, "{}", entry.name);
         found += 1;
     }
     assert!(found >= 3);

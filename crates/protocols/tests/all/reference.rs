@@ -97,7 +97,7 @@ fn another_seed_may_abort_and_two_phase_commit_is_never_torn_by_time() {
 #[test]
 fn the_example_of_transaction_commit_is_torn_by_news_that_comes_too_late() {
     let entry = find("tcommit").expect("it is registered");
-    let (title, scenario) = (entry.examples)().pop().expect("there is one");
+    let (title, scenario) = (entry.info.examples)().pop().expect("there is one");
     assert_eq!(title, "News that comes too late");
     let run = play(scenario);
     assert_eq!(roles(&*run), ["committed", "committed", "aborted"]);
@@ -106,7 +106,7 @@ fn the_example_of_transaction_commit_is_torn_by_news_that_comes_too_late() {
 
 #[test]
 fn they_are_offered_together_and_take_as_many_servers_as_they_can() {
-    let entries = lightcone_protocols::all().iter().filter(|entry| entry.chapter == CHAPTER);
+    let entries = lightcone_protocols::all().iter().filter(|entry| entry.info.chapter == CHAPTER);
     let names: Vec<&str> = entries.clone().map(|entry| entry.name).collect();
     assert_eq!(
         names,

@@ -105,7 +105,7 @@ fn sweep_healthy_short_and_partitioned_runs_get_no_warning() {
 
 #[test]
 fn no_example_gets_a_warning() {
-    let examples = all().iter().flat_map(|entry| (entry.examples)());
+    let examples = all().iter().flat_map(|entry| (entry.info.examples)());
     // Leave out the long runs under load.
     let examples = examples.filter(|(_, scenario)| scenario.protocol != "services");
     let warned: Vec<_> =

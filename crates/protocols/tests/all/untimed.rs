@@ -55,7 +55,7 @@ fn a_steered_run_equals_the_run_of_its_scenario() {
                 }
                 (2 | 3, Some((_, timer)), _) => run.fire(at, timer),
                 (5.., _, Some((message, _))) => run.deliver(at, message),
-                _ => run.call(at, NodeId::client(0), entry.ops[0].to_owned(), Some(server)),
+                _ => run.call(at, NodeId::client(0), entry.info.ops[0].to_owned(), Some(server)),
             }
         }
 

@@ -11,7 +11,7 @@ fn the_list_of_scenarios_is_current() {
     let before = fs::read_to_string(path).unwrap();
     let mut list = String::new();
     for protocol in all() {
-        for (title, _) in (protocol.examples)() {
+        for (title, _) in (protocol.info.examples)() {
             let key = format!("{}\t{title}", protocol.name);
             list += before.lines().find(|line| line.starts_with(&format!("{key}\t"))).unwrap_or(&key);
             list += "\n";

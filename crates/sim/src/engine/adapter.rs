@@ -17,11 +17,11 @@ use crate::illustration::{Illustration, Kind, Replay};
 use crate::monitor::{Monitor, Report, Seen};
 use crate::numbers::{CallResult, Gauge, Served};
 use crate::order::Key;
-use crate::pictures::{Legend, Picture};
+use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
-use crate::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
+use crate::protocol::{Awaited, Ctx, Event, Info, LogView, MsgView, Parts, Protocol, Status, View, Weight};
 use crate::scenario::CALL_NAMES;
 use crate::scenario::demo::{PUZZLE, REMARKS};
 use crate::scenario::moves::MOVES;
@@ -32,11 +32,7 @@ use crate::time::Ns;
 pub(crate) struct Factory {
     pub name: &'static str,
     pub default_params: fn() -> Json,
-    pub is_duration: fn(&str) -> bool,
-    pub buttons: &'static [&'static str],
-    pub spoken: &'static [(&'static str, &'static str)],
-    pub epoch: &'static str,
-    pub opens_with: &'static [&'static str],
+    pub info: &'static Info,
     pub make: Constructor,
     pub parse_op: fn(&str) -> Result<Arc<dyn Text>, String>,
     pub messages: NewColumn,
@@ -45,9 +41,6 @@ pub(crate) struct Factory {
 
 /// Builds a protocol from its parameters; `None` uses the defaults.
 type Constructor = fn(Option<Json>, Nodes) -> Result<Box<dyn AnyProtocol>, BadParams>;
-
-/// An entry of `Protocol::CHOICES`.
-type Choice = (&'static str, &'static [&'static str]);
 
 pub(crate) enum BadParams {
     Unreadable(serde_json::Error),
@@ -60,12 +53,8 @@ impl Factory {
         &const {
             Factory {
                 name: P::NAME,
-                default_params: || with_options(default_params::<P::Params>(), P::SWITCHES, P::CHOICES),
-                is_duration: P::IS_DURATION,
-                buttons: P::BUTTONS,
-                spoken: P::SPOKEN,
-                epoch: P::EPOCH,
-                opens_with: P::OPENS_WITH,
+                default_params: default_params::<P::Params>,
+                info: &P::INFO,
                 make: make::<P>,
                 parse_op: parse_op::<P::Op>,
                 messages: column::<P::Msg>,
@@ -85,8 +74,6 @@ fn or_null(json: Result<Json, serde_json::Error>) -> Json {
 
 pub(crate) fn configure<P: Protocol>(mut params: Option<Json>, nodes: Nodes) -> Result<P, BadParams> {
     remove_engine_params(&mut params);
-    let switches = take_switches(&mut params, P::SWITCHES)?;
-    let choices = take_choices(&mut params, P::CHOICES)?;
     let given = Given::take(&mut params, default_params::<P::Params>, nodes).map_err(BadParams::Refused)?;
     let params = match params {
         Some(params) => params::read(params),
@@ -97,65 +84,10 @@ pub(crate) fn configure<P: Protocol>(mut params: Option<Json>, nodes: Nodes) -> 
         Err(error) => return Err(BadParams::Unreadable(error)),
     };
 
-    for name in switches {
-        protocol.switch_on(name);
-    }
-    for (name, value) in choices {
-        protocol.choose(name, value).map_err(BadParams::Refused)?;
-    }
     if let Some(given) = &given {
         protocol.start_from(given, nodes).map_err(BadParams::Refused)?;
     }
     Ok(protocol)
-}
-
-fn with_options(mut defaults: Json, switches: &[&str], choices: &[Choice]) -> Json {
-    for &name in switches {
-        defaults[name] = false.into();
-    }
-    for &(name, values) in choices {
-        defaults[name] = values.first().copied().into();
-    }
-    defaults
-}
-
-/// Removes the boolean parameters named in `switches` (see `Protocol::SWITCHES`) from `params`, and returns the names
-/// of those that are true.
-fn take_switches(
-    params: &mut Option<Json>,
-    switches: &[&'static str],
-) -> Result<Vec<&'static str>, BadParams> {
-    let mut switched_on = Vec::new();
-    for &name in switches {
-        if let Some(Json::Object(params)) = params
-            && let Some(value) = params.remove(name)
-            && serde_json::from_value(value).map_err(BadParams::Unreadable)?
-        {
-            switched_on.push(name);
-        }
-    }
-    Ok(switched_on)
-}
-
-/// Removes the parameters named in `choices` from `params`, and returns the name and value of each that differs from
-/// its default.
-fn take_choices(
-    params: &mut Option<Json>,
-    choices: &[Choice],
-) -> Result<Vec<(&'static str, &'static str)>, BadParams> {
-    let Some(Json::Object(params)) = params else { return Ok(Vec::new()) };
-
-    let mut chosen = Vec::new();
-    for &(name, values) in choices {
-        let Some(value) = params.remove(name) else { continue };
-        let word: String = serde_json::from_value(value).map_err(BadParams::Unreadable)?;
-        match values.iter().position(|value| *value == word) {
-            None => return Err(BadParams::Unreadable(serde::de::Error::unknown_variant(&word, values))),
-            Some(0) => {}
-            Some(index) => chosen.push((name, values[index])),
-        }
-    }
-    Ok(chosen)
 }
 
 /// Removes the parameters that are meant for the engine, so that the protocol does not see them.
@@ -212,7 +144,7 @@ pub(crate) struct AnySeen<'a> {
     pub is_byzantine: bool,
 }
 
-/// A type-erased [`Protocol`]. See that trait for the methods of the same name.
+/// A type-erased [`Protocol`] with its [`Parts`]. See those for the methods of the same name.
 pub(crate) trait AnyProtocol: Any {
     fn disk(&self, node: NodeId) -> Box<dyn Value>;
     fn empty_disk(&self) -> Box<dyn Value>;
@@ -240,17 +172,14 @@ pub(crate) trait AnyProtocol: Any {
     fn pictures(&self, state: Option<&dyn Any>, stable: &dyn Any) -> Vec<Picture>;
     fn illustration_kind(&self) -> Option<Kind>;
     fn illustrate(&self, engine: &Engine, playback: &mut Playback, now: Key) -> Option<Illustration>;
-    fn legend(&self) -> Legend;
     fn gauges(&self, state: &dyn Any, stable: &dyn Any) -> Vec<Gauge>;
     fn unfinished(&self, state: &dyn Any, now: Ns) -> Vec<Served>;
-    fn operator_ops(&self) -> &'static [&'static str];
     fn typed_request(&self, op: &dyn Any) -> Request;
     fn typed_answer(&self, ret: &dyn Any) -> Option<Answer>;
     fn outcome(&self, ret: &dyn Any) -> Option<CallResult>;
     fn call_of(&self, msg: &dyn Any) -> Option<OpId>;
     fn describe(&self, msg: &dyn Any) -> MsgView;
     fn label_words(&self, msg: &dyn Any) -> Option<String>;
-    fn missing_rule(&self, variant: &str) -> Option<&'static str>;
     fn pseudocode(&self) -> Option<&str>;
     fn effort(&self) -> Option<u64>;
     fn describe_timer(&self, timer: &dyn Any) -> String;
@@ -330,117 +259,105 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
             }
             rest = others;
         }
-        let state = state?;
+        let (state, pictures) = (state?, Parts::pictures(protocol));
         Some((
-            shown_status(event.node, protocol.status(state, stable), P::PLAIN_CLIENTS),
-            protocol.correction(state),
+            shown_status(event.node, pictures.status(state, stable), const { P::INFO.plain_clients }),
+            pictures.correction(state),
         ))
     }
 
     fn size(&self, msg: &dyn Any) -> u32 {
-        self.0.size(cast(msg))
+        Parts::measures(&self.0).size(cast(msg))
     }
 
     fn facts(&self, msg: &dyn Any) -> Vec<(&'static str, i64)> {
-        self.0.facts(cast(msg))
+        Parts::forgery(&self.0).facts(cast(msg))
     }
 
     fn with_fact(&self, msg: &dyn Any, name: &str, value: i64, into: &mut dyn Any) {
-        if let Some(other) = self.0.with_fact(cast(msg), name, value) {
+        if let Some(other) = Parts::forgery(&self.0).with_fact(cast(msg), name, value) {
             push(into, other);
         }
     }
 
     fn status(&self, node: NodeId, state: &dyn Any, stable: &dyn Any) -> Status {
-        shown_status(node, self.0.status(cast(state), cast(stable)), P::PLAIN_CLIENTS)
+        shown_status(node, Parts::pictures(&self.0).status(cast(state), cast(stable)), const { P::INFO.plain_clients })
     }
 
     fn view(&self, state: &dyn Any, stable: &dyn Any) -> View {
-        self.0.view(cast(state), cast(stable))
+        Parts::pictures(&self.0).view(cast(state), cast(stable))
     }
 
     fn log(&self, state: Option<&dyn Any>, stable: &dyn Any, before: u64, count: u64) -> Option<LogView> {
-        self.0.log(cast_some(state), cast(stable), before, count)
+        Parts::pictures(&self.0).log(cast_some(state), cast(stable), before, count)
     }
 
     fn pictures(&self, state: Option<&dyn Any>, stable: &dyn Any) -> Vec<Picture> {
-        self.0.pictures(cast_some(state), cast(stable))
+        Parts::pictures(&self.0).pictures(cast_some(state), cast(stable))
     }
 
     fn illustration_kind(&self) -> Option<Kind> {
-        self.0.illustration_kind()
+        Parts::pictures(&self.0).illustration_kind()
     }
 
     fn illustrate(&self, engine: &Engine, playback: &mut Playback, now: Key) -> Option<Illustration> {
-        self.0.illustrate(&mut Replay::new(engine, playback, now))
-    }
-
-    fn legend(&self) -> Legend {
-        P::LEGEND
+        Parts::pictures(&self.0).illustrate(&mut Replay::new(engine, playback, now))
     }
 
     fn gauges(&self, state: &dyn Any, stable: &dyn Any) -> Vec<Gauge> {
-        self.0.gauges(cast(state), cast(stable))
+        Parts::measures(&self.0).gauges(cast(state), cast(stable))
     }
 
     fn unfinished(&self, state: &dyn Any, now: Ns) -> Vec<Served> {
-        self.0.unfinished(cast(state), now)
-    }
-
-    fn operator_ops(&self) -> &'static [&'static str] {
-        P::OPERATOR_OPS
+        Parts::measures(&self.0).unfinished(cast(state), now)
     }
 
     fn typed_request(&self, op: &dyn Any) -> Request {
-        self.0.typed_request(cast(op))
+        Parts::measures(&self.0).typed_request(cast(op))
     }
 
     fn typed_answer(&self, ret: &dyn Any) -> Option<Answer> {
-        self.0.typed_answer(cast(ret))
+        Parts::measures(&self.0).typed_answer(cast(ret))
     }
 
     fn outcome(&self, ret: &dyn Any) -> Option<CallResult> {
-        self.0.outcome(cast(ret))
+        Parts::measures(&self.0).outcome(cast(ret))
     }
 
     fn call_of(&self, msg: &dyn Any) -> Option<OpId> {
-        self.0.call_of(cast(msg))
-    }
-
-    fn missing_rule(&self, variant: &str) -> Option<&'static str> {
-        P::MISSING_RULE(variant)
+        Parts::measures(&self.0).call_of(cast(msg))
     }
 
     fn pseudocode(&self) -> Option<&str> {
-        self.0.pseudocode()
+        Parts::words(&self.0).pseudocode()
     }
 
     fn effort(&self) -> Option<u64> {
-        self.0.effort()
+        Parts::measures(&self.0).effort()
     }
 
     fn describe(&self, msg: &dyn Any) -> MsgView {
-        self.0.describe(cast(msg))
+        Parts::words(&self.0).describe(cast(msg))
     }
 
     fn label_words(&self, msg: &dyn Any) -> Option<String> {
-        self.0.label_words(cast(msg))
+        Parts::words(&self.0).label_words(cast(msg))
     }
 
     fn describe_timer(&self, timer: &dyn Any) -> String {
-        self.0.describe_timer(cast(timer))
+        Parts::words(&self.0).describe_timer(cast(timer))
     }
 
     fn timer_name(&self, timer: &dyn Any) -> String {
-        self.0.timer_name(cast(timer))
+        Parts::words(&self.0).timer_name(cast(timer))
     }
 
     fn awaited(&self, timer: &dyn Any) -> Option<Awaited> {
-        self.0.awaited(cast(timer))
+        Parts::words(&self.0).awaited(cast(timer))
     }
 
     fn epoch_name(&self, epoch: u64) -> String {
-        self.0.epoch_name(epoch)
+        Parts::words(&self.0).epoch_name(epoch)
     }
 
     fn checks(&self, invariant: &str) -> bool {

@@ -22,7 +22,7 @@ impl Engine {
     /// A call and its result in the protocol's words.
     pub(super) fn spoken_call(&self, index: usize, place: usize) -> Option<(String, Option<String>)> {
         let (request, answer) = self.machine.op(index, place, true)?;
-        Some((spoken::spoken(self.machine.factory.spoken, &request).unwrap_or(request), answer))
+        Some((spoken::spoken(self.machine.factory.info.spoken, &request).unwrap_or(request), answer))
     }
 
     /// Like `spoken_call`, but a name from the scenario comes first.
@@ -48,7 +48,7 @@ impl Engine {
                 .then(|| Some(self.named_call(index, place)?.0))?
         };
         of_call()
-            .or_else(|| spoken::label(self.machine.factory.spoken, &label))
+            .or_else(|| spoken::label(self.machine.factory.info.spoken, &label))
             .or_else(|| self.machine.protocol.label_words(self.payload(id)?))
             .unwrap_or_else(|| self.look_up_call(label))
     }

@@ -91,7 +91,7 @@ impl Machine {
         found.map_or(after, |&(_, factor)| Ns(after.0.saturating_mul(factor)))
     }
 
-    /// The current value of `Protocol::effort`; `before` is an earlier one. If `before` is `None`, the protocol never
+    /// The current value of `Measures::effort`; `before` is an earlier one. If `before` is `None`, the protocol never
     /// reports effort, so this returns 0 without calling the protocol.
     pub fn effort_after(&self, before: Option<u64>) -> u64 {
         before.and_then(|_| self.protocol.effort()).unwrap_or(0)
@@ -111,7 +111,7 @@ impl Machine {
     }
 
     pub fn operator_ops(&self) -> &'static [&'static str] {
-        self.protocol.operator_ops()
+        self.factory.info.operator_ops
     }
 
     pub(super) fn outcome(&self, verb: &str, ret: &dyn Text, scenario: &Scenario) -> CallResult {

@@ -78,7 +78,7 @@ impl Session for Engine {
     }
 
     fn legend(&self) -> Legend {
-        self.machine.protocol.legend()
+        self.machine.factory.info.legend
     }
 
     fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
@@ -120,7 +120,7 @@ impl Session for Engine {
     }
 
     fn missing_rule(&self, variant: &str) -> Option<&'static str> {
-        self.machine.protocol.missing_rule(variant)
+        (self.machine.factory.info.missing_rule)(variant)
     }
 
     fn pseudocode(&self) -> Option<&str> {
@@ -253,7 +253,7 @@ impl Session for Engine {
     }
 
     fn epoch_noun(&self) -> &'static str {
-        self.machine.factory.epoch
+        self.machine.factory.info.epoch
     }
 
     fn monitors(&self) -> Vec<&'static str> {

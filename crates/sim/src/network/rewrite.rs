@@ -13,7 +13,7 @@ use rand_xoshiro::rand_core::Rng;
 
 #[derive(Debug)]
 pub(crate) enum Lie<'a> {
-    /// Sets one of the message's numeric fields (`Protocol::facts`). `field` defaults to the first of them, and `value`
+    /// Sets one of the message's numeric fields (`Forgery::facts`). `field` defaults to the first of them, and `value`
     /// to the true value plus one.
     Fact { field: Option<&'a str>, value: Option<i64> },
     /// One number altered at random.

@@ -14,11 +14,15 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::Serializer as ToValue;
 use serde_json::{Map, Value};
 
-use crate::ids::NodeId;
+use crate::call::{Answer, Request};
+use crate::ids::{NodeId, OpId};
+use crate::numbers::{CallResult, Gauge, Served};
+use crate::protocol::parts::MESSAGE_BYTES;
+use crate::time::Ns;
 use crate::monitor::{Copied, Monitor, Report, Seen};
 use crate::protocol::any::cast;
 use crate::protocol::any_ctx::AnyCtx;
-use crate::protocol::{Ctx, Effect, EffectOf, Event, Protocol};
+use crate::protocol::{Ctx, Effect, EffectOf, Event, Forgery, Measures, Parts, Protocol};
 use crate::scenario::params;
 
 
@@ -54,24 +58,33 @@ fn done<Q: Protocol>(any: &AnyCtx) -> Vec<InnerEffect<Q>> {
     done
 }
 
-/// A protocol that wraps `Q`, and shares its disk, operations and results.
-pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::Ret> {
-    fn inside(&self) -> &Q;
+/// A protocol that wraps another, and shares its disk, operations and results. It gets the inner protocol's
+/// [`Measures`] and [`Forgery`].
+pub trait Layer: Protocol<Stable = <<Self as Layer>::Inner as Protocol>::Stable, Op = <<Self as Layer>::Inner as Protocol>::Op, Ret = <<Self as Layer>::Inner as Protocol>::Ret> {
+    type Inner: Protocol;
 
-    fn state_inside(state: &Self::State) -> &Q::State;
+    fn inside(&self) -> &Self::Inner;
 
-    fn state_inside_mut(state: &mut Self::State) -> &mut Q::State;
+    fn state_inside(state: &Self::State) -> &<Self::Inner as Protocol>::State;
 
-    fn timer_of(timer: Q::Timer) -> Self::Timer;
+    fn state_inside_mut(state: &mut Self::State) -> &mut <Self::Inner as Protocol>::State;
+
+    /// The inner protocol's message that `msg` carries, if any.
+    fn message_inside(msg: &Self::Msg) -> Option<&<Self::Inner as Protocol>::Msg>;
+
+    /// A copy of `msg` that carries another inner message.
+    fn with_message(msg: &Self::Msg, inside: <Self::Inner as Protocol>::Msg) -> Self::Msg;
+
+    fn timer_of(timer: <Self::Inner as Protocol>::Timer) -> Self::Timer;
 
     /// Sends a message on behalf of the inner protocol.
-    fn send_for(&self, state: &mut Self::State, to: NodeId, msg: Q::Msg, ctx: &mut Ctx<'_, Self>);
+    fn send_for(&self, state: &mut Self::State, to: NodeId, msg: <Self::Inner as Protocol>::Msg, ctx: &mut Ctx<'_, Self>);
 
     /// Boots the inner protocol. `around` wraps the inner state in the layer's state.
     fn boot_inside(
         &self,
         ctx: &mut Ctx<'_, Self>,
-        around: impl FnOnce(Q::State) -> Self::State,
+        around: impl FnOnce(<Self::Inner as Protocol>::State) -> Self::State,
     ) -> Self::State {
         let (state, done) = ctx.inner(ctx.stable().clone(), |inner| self.inside().boot(inner));
         let mut state = around(state);
@@ -80,14 +93,14 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
     }
 
     /// Passes an event to the inner protocol, and carries out its effects.
-    fn step_inside(&self, state: &mut Self::State, event: Event<'_, Q>, ctx: &mut Ctx<'_, Self>) {
+    fn step_inside(&self, state: &mut Self::State, event: Event<'_, Self::Inner>, ctx: &mut Ctx<'_, Self>) {
         let ((), done) = ctx.inner(ctx.stable().clone(), |inner| {
             self.inside().on(Self::state_inside_mut(state), event, inner);
         });
         self.carry_out(state, done, ctx);
     }
 
-    fn carry_out(&self, state: &mut Self::State, done: Vec<InnerEffect<Q>>, ctx: &mut Ctx<'_, Self>) {
+    fn carry_out(&self, state: &mut Self::State, done: Vec<InnerEffect<Self::Inner>>, ctx: &mut Ctx<'_, Self>) {
         for (effect, written) in done {
             match effect {
                 Effect::Persist => ctx.persist(|disk| {
@@ -114,6 +127,53 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
+impl<L: Layer> Measures for L {
+    fn typed_request(&self, op: &L::Op) -> Request {
+        Parts::measures(self.inside()).typed_request(op)
+    }
+
+    fn typed_answer(&self, ret: &L::Ret) -> Option<Answer> {
+        Parts::measures(self.inside()).typed_answer(ret)
+    }
+
+    fn outcome(&self, ret: &L::Ret) -> Option<CallResult> {
+        Parts::measures(self.inside()).outcome(ret)
+    }
+
+    fn call_of(&self, msg: &L::Msg) -> Option<OpId> {
+        Parts::measures(self.inside()).call_of(L::message_inside(msg)?)
+    }
+
+    fn gauges(&self, state: &L::State, stable: &L::Stable) -> Vec<Gauge> {
+        Parts::measures(self.inside()).gauges(L::state_inside(state), stable)
+    }
+
+    fn unfinished(&self, state: &L::State, now: Ns) -> Vec<Served> {
+        Parts::measures(self.inside()).unfinished(L::state_inside(state), now)
+    }
+
+    fn size(&self, msg: &L::Msg) -> u32 {
+        L::message_inside(msg).map_or(MESSAGE_BYTES, |msg| Parts::measures(self.inside()).size(msg))
+    }
+
+    fn effort(&self) -> Option<u64> {
+        Parts::measures(self.inside()).effort()
+    }
+}
+
+#[deny(clippy::missing_trait_methods)]
+impl<L: Layer> Forgery for L {
+    fn facts(&self, msg: &L::Msg) -> Vec<(&'static str, i64)> {
+        L::message_inside(msg).map_or(Vec::new(), |msg| Parts::forgery(self.inside()).facts(msg))
+    }
+
+    fn with_fact(&self, msg: &L::Msg, name: &str, value: i64) -> Option<L::Msg> {
+        let forged = Parts::forgery(self.inside()).with_fact(L::message_inside(msg)?, name, value)?;
+        Some(L::with_message(msg, forged))
+    }
+}
+
 /// Adapts an inner protocol's monitor by showing it only the inner state.
 struct InnerMonitor<Q: Protocol>(Box<dyn Monitor<Q>>);
 
@@ -123,7 +183,7 @@ impl<Q: Protocol> Clone for InnerMonitor<Q> {
     }
 }
 
-impl<Q: Protocol, L: Layer<Q>> Monitor<L> for InnerMonitor<Q> {
+impl<L: Layer> Monitor<L> for InnerMonitor<L::Inner> {
     fn name(&self) -> &'static str {
         self.0.name()
     }

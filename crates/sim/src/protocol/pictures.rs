@@ -54,7 +54,7 @@ pub enum Form {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Deadline {
-    /// The timer that [`Protocol::describe_timer`](crate::protocol::Protocol::describe_timer) describes with this text.
+    /// The timer that [`Words::describe_timer`](crate::protocol::Words::describe_timer) describes with this text.
     /// While the timer is not set, nothing is drawn.
     Timer(String),
     /// A time on the node's wall clock, and how long the whole countdown is.

@@ -30,7 +30,7 @@ pub fn source(scenario: &Scenario) -> Option<&str> {
 pub fn scenario(entry: &ProtocolEntry, source: &str) -> Scenario {
     let mut scenario = (entry.scenario)(None);
     scenario.params.insert(SOURCE.to_owned(), source.into());
-    (entry.fit)(&mut scenario);
+    (entry.info.fit)(&mut scenario);
     scenario
 }
 

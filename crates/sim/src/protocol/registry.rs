@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 use crate::engine::{BadParams, Engine, Factory};
 use crate::ids::Nodes;
 use crate::protocol::spoken;
-use crate::protocol::{Protocol, undeclared};
+use crate::protocol::{Info, Protocol, default_scenario};
 use crate::run::Run;
 use crate::scenario::Scenario;
 use crate::session::Session;
@@ -58,8 +58,8 @@ fn resume_with(
     Ok(engine.resumed(scenario)?.map(session))
 }
 
-fn check_op(factory: &Factory, text: &str) -> Result<(), String> {
-    (factory.parse_op)(text).map(drop)
+fn check_op(factory: &Factory, text: &str) -> Result<String, String> {
+    (factory.parse_op)(text).map(|op| format!("{op:#}"))
 }
 
 fn check_params(factory: &Factory, params: Value, nodes: Nodes) -> Result<(), String> {
@@ -80,23 +80,18 @@ pub struct ProtocolEntry {
     pub name: &'static str,
     /// The display name: `Raft`.
     pub title: &'static str,
-    pub chapter: &'static str,
     pub summary: &'static str,
-    /// Each parameter's name and help text.
-    pub params: &'static [(&'static str, &'static str)],
-    /// Example operations to offer to the user.
-    pub ops: &'static [&'static str],
-    /// Builds the default scenario, optionally with a given number of servers.
+    pub info: Info,
+    /// False for a [placeholder](ProtocolEntry::elsewhere).
+    pub is_loaded: bool,
+    /// The protocol's [`default_scenario`].
     pub scenario: fn(Option<u16>) -> Scenario,
-    /// Named scenarios worth opening.
-    pub examples: fn() -> Vec<(&'static str, Scenario)>,
-    /// See [`Protocol::fit`].
-    pub fit: fn(&mut Scenario),
     /// Returns the default parameters as a JSON object.
     pub default_params: fn() -> Value,
     pub start: Start,
     pub resume: Resume,
-    pub check_op: fn(&str) -> Result<(), String>,
+    /// Parses a call, and returns it in its alternate form, `{:#}`.
+    pub check_op: fn(&str) -> Result<String, String>,
     pub check_params: fn(Value, Nodes) -> Result<(), String>,
     /// The entry of this protocol wrapped in the connection layer, if that is supported.
     pub connected: Option<fn() -> &'static ProtocolEntry>,
@@ -117,74 +112,33 @@ impl ProtocolEntry {
         self.name == crate::program::NAME
     }
 
-    /// The names of the parameters that are durations. See [`Protocol::IS_DURATION`].
+    /// The names of the parameters that are durations.
     pub fn durations(&self) -> Vec<&'static str> {
-        let factory = self.factory();
-        let is_duration = |name: &&str| match factory {
-            Some(factory) => (factory.is_duration)(name),
-            None => undeclared::is_duration(self.params, name),
-        };
-        self.params.iter().map(|&(name, _)| name).filter(is_duration).collect()
-    }
-
-    /// See [`Protocol::BUTTONS`].
-    pub fn buttons(&self) -> &'static [&'static str] {
-        self.factory().map_or(&[], |factory| factory.buttons)
-    }
-
-    /// See [`Protocol::SPOKEN`].
-    pub fn spoken(&self) -> &'static [(&'static str, &'static str)] {
-        self.factory().map_or(&[], |factory| factory.spoken)
+        self.info.params.iter().map(|&(name, _)| name).filter(|name| (self.info.is_duration)(name)).collect()
     }
 
     /// A call in the protocol's words: `write x=1` for `put x 1`. Any other text stays as it is.
     pub fn spoken_call(&self, call: &str) -> String {
-        let parsed = self.factory().and_then(|factory| (factory.parse_op)(call).ok());
-        match parsed {
-            Some(op) => spoken::words(self.spoken(), &op),
-            None => spoken::words(self.spoken(), &call),
-        }
+        let parsed = (self.check_op)(call).ok().filter(|_| !self.is_program());
+        spoken::words(self.info.spoken, &parsed.as_deref().unwrap_or(call))
     }
 
     /// The texts in the protocol's syntax that a call's words may stand for: `put x 1` for `write x=1`.
     pub fn written_calls(&self, words: &str) -> Vec<String> {
-        spoken::written(self.spoken(), words)
+        spoken::written(self.info.spoken, words)
     }
 
     /// The first words of the patterns for spoken calls.
     pub fn spoken_verbs(&self) -> impl Iterator<Item = &'static str> + use<> {
-        spoken::verbs(self.spoken())
+        spoken::verbs(self.info.spoken)
     }
 
-    /// See [`Protocol::OPENS_WITH`]. A placeholder has no settings.
-    pub fn opens_with(&self) -> &'static [&'static str] {
-        self.factory().map_or(&[], |factory| factory.opens_with)
-    }
-
-    /// The link with which the page's menu opens the protocol. It has the settings [`Protocol::OPENS_WITH`]. Unless
+    /// The link with which the page's menu opens the protocol. It has the settings [`Info::opens_with`]. Unless
     /// they include `tidy` (a run driven by moves), it also has `quiet` (no script, random faults or workload calls).
     pub fn menu_link(&self) -> String {
-        let settings = self.opens_with();
+        let settings = self.info.opens_with;
         let quiet: &[&str] = if settings.contains(&"tidy") { &[] } else { &["quiet"] };
         format!("{}?{}", self.name, [quiet, settings].concat().join("&"))
-    }
-
-    /// False for a [placeholder](ProtocolEntry::elsewhere).
-    pub fn is_loaded(&self) -> bool {
-        !(self.scenario)(None).protocol.is_empty()
-    }
-
-    /// Gets a compiled protocol's factory by starting a run and computing no events.
-    ///
-    /// There is no shorter way. Other crates build this struct with a literal, so it cannot take another field. They
-    /// also call `durations` and `buttons` on it alone, and of its fields only `start` leads to the protocol's type.
-    /// A richer entry type for our own callers would need a twin of each released function that reads a lab or a link.
-    fn factory(&self) -> Option<&'static Factory> {
-        if self.is_program() {
-            return None;
-        }
-        let run = (self.start)((self.scenario)(None)).ok()?;
-        Some(run.blueprint()?.0)
     }
 
     /// A placeholder for a protocol whose code is not loaded. Has only names, and fails to start.
@@ -193,13 +147,10 @@ impl ProtocolEntry {
         ProtocolEntry {
             name,
             title,
-            chapter,
             summary: "",
-            params: &[],
-            ops: &[],
+            info: Info { chapter, ..Info::NONE },
+            is_loaded: false,
             scenario: |nodes| Scenario::new("", nodes.unwrap_or(1)),
-            examples: Vec::new,
-            fit: |_| {},
             default_params: || Value::Null,
             start: |_| Err(BadScenario(MISSING.to_owned())),
             resume: |_, _| Ok(None),
@@ -213,13 +164,10 @@ impl ProtocolEntry {
         ProtocolEntry {
             name: P::NAME,
             title: P::TITLE,
-            chapter: P::CHAPTER,
             summary: P::SUMMARY,
-            params: P::PARAMS,
-            ops: P::OPS,
-            scenario: P::scenario,
-            examples: P::examples,
-            fit: P::fit,
+            info: P::INFO,
+            is_loaded: true,
+            scenario: default_scenario::<P>,
             default_params: Factory::of::<P>().default_params,
             start: start::<P>,
             resume: resume::<P>,

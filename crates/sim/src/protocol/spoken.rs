@@ -1,5 +1,5 @@
 //! Translates between a call's *written* form, which the protocol parses (`put x 1`), and its *spoken* form, which a
-//! teacher would say (`write x=1`). See [`Protocol::SPOKEN`](super::Protocol::SPOKEN).
+//! teacher would say (`write x=1`). See [`Info::spoken`](super::Info::spoken).
 
 use std::fmt::Display;
 
@@ -21,7 +21,7 @@ const COMMON: &Patterns = &[
 /// A call of `P` in the words that pictures have for it: `write x=1` for `put x 1`. Use it for a call within a note, a
 /// heading or any other sentence.
 pub fn call_words<P: Protocol>(call: &impl Display) -> String {
-    words(P::SPOKEN, call)
+    words(const { P::INFO.spoken }, call)
 }
 
 /// [`call_words`] for a protocol with the patterns `own`.

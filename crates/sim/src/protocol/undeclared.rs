@@ -1,12 +1,7 @@
-//! Guesses properties from the wording of help texts, notes and timer descriptions, such as whether a timer is a
+//! Guesses properties from the wording of notes and timer descriptions, such as whether a timer is a
 //! timeout. This is the fallback for programs, recordings and protocols that do not declare those properties.
 
-use crate::layer::Meaning;
 use crate::protocol::Awaited;
-
-pub(crate) fn is_duration(params: &[Meaning], param: &str) -> bool {
-    params.iter().any(|&(name, help)| name == param && help.contains(" in ns"))
-}
 
 /// Whether a note has this node as its subject.
 pub(crate) fn is_about(note: &str, node: &str) -> bool {

@@ -23,6 +23,7 @@ pub use self::notable::reports_error;
 pub use self::store::{scenario, scenario_with_pauses, whole};
 
 use crate::ids::Nodes;
+use crate::protocol::Info;
 use crate::registry::ProtocolEntry;
 use crate::scenario::{Action, Scenario, VERSION};
 use crate::session::Session;
@@ -51,11 +52,12 @@ pub fn is_kept(scenario: &Scenario) -> bool {
 /// The registry entry that plays recordings. Not offered as a protocol.
 pub const ENTRY: ProtocolEntry = ProtocolEntry {
     summary: "The log of a real system, as a run",
-    params: &[
+    info: Info { chapter: "", params: &[
         ("log", "what happened, as text"),
         ("kept", "the hash of a log that is too long for that"),
         ("title", "what the log is called"),
-    ],
+    ], ..Info::NONE },
+    is_loaded: true,
     scenario: |nodes| Scenario::new(NAME, nodes.unwrap_or(1)),
     start: |scenario| Ok(Box::new(session::Replay::start(scenario)?)),
     resume: |run, scenario| {

@@ -38,7 +38,7 @@ pub struct PlayedMove {
     /// Whether the move only lets time pass.
     pub is_wait: bool,
     pub entries: Vec<EntryId>,
-    /// The move's call in its written form (the protocol's syntax) and its spoken form (see `Protocol::SPOKEN`), if the
+    /// The move's call in its written form (the protocol's syntax) and its spoken form (see `Info::spoken`), if the
     /// two differ.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<[String; 2]>,

@@ -23,7 +23,7 @@ pub struct Network {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reorder: Option<Reorder>,
     /// Bytes per second in each direction of a link; `None`: unlimited. Messages are transmitted one at a time, with
-    /// their size from [`Protocol::size`](crate::protocol::Protocol::size). Only with asynchronous timing.
+    /// their size from [`Measures::size`](crate::protocol::Measures::size). Only with asynchronous timing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bandwidth: Option<u64>,
     /// The number of messages that can wait at a link while one is transmitted. Further messages are lost (tail drop).

@@ -29,7 +29,7 @@ impl Story {
 impl Trace {
     /// The beats of a run that is shown without a story, in order: faults and their ends, violations, clock
     /// corrections, answers to clients and the events that decided them, requests to a stale leader, and changes of
-    /// role or epoch according to [`status`](crate::protocol::Protocol::status).
+    /// role or epoch according to [`status`](crate::protocol::Pictures::status).
     pub fn plain_beats(&self) -> Vec<Key> {
         let mut events: Vec<EventId> = self.violations().iter().map(|broken| broken.event).collect();
         for (node, lane) in self.lanes() {

@@ -18,7 +18,7 @@ fn start(entry: &ProtocolEntry, variant: &str) -> Option<Box<dyn Session>> {
 fn every_variant_has_a_sign_unless_it_is_a_sound_design() {
     let mut unsigned = Vec::new();
     for entry in all() {
-        let Some((_, help)) = entry.params.iter().find(|(name, _)| *name == VARIANT) else { continue };
+        let Some((_, help)) = entry.info.params.iter().find(|(name, _)| *name == VARIANT) else { continue };
         for name in help.split([' ', ',']) {
             let Some(run) = start(entry, name) else { continue };
             let is_default = (entry.default_params)()[VARIANT] == name;
@@ -31,6 +31,20 @@ fn every_variant_has_a_sign_unless_it_is_a_sound_design() {
     }
     unsigned.sort_unstable();
     assert_eq!(unsigned, ["herd", "no-prune"]);
+}
+
+#[test]
+fn a_variant_keeps_its_sign_over_connections() {
+    for (protocol, variant) in [("raft", "vote-without-log-check"), ("paxos", "ignore-accepted"), ("2pc", "decide-alone")] {
+        let entry = find(protocol).unwrap();
+        let plain = start(entry, variant).unwrap();
+        let mut scenario = plain.scenario().clone();
+        scenario.params.insert("transport".to_owned(), "connections".into());
+
+        let sign = rules::sign(&*(entry.start)(scenario).unwrap());
+        assert!(sign.is_some(), "{protocol}");
+        assert_eq!(sign, rules::sign(&*plain));
+    }
 }
 
 #[test]

@@ -30,7 +30,7 @@ fn scenarios() -> Vec<Scenario> {
             continue;
         }
 
-        prepared.extend((entry.examples)().into_iter().map(|(_, example)| example));
+        prepared.extend((entry.info.examples)().into_iter().map(|(_, example)| example));
         for lab in lightcone_labs::course().iter().filter(|lab| lab.protocol == entry.name) {
             let lab = lightcone_labs::read(&lab.id, lightcone_labs::find(&lab.id).expect("its text"), all())
                 .expect("a lab");

@@ -46,7 +46,7 @@ pub fn faulty_runs() -> impl Iterator<Item = Box<dyn Session>> {
         .filter_map(find)
         .cycle()
         .take(42);
-    let built_in = all().iter().chain(taught).map(|entry| ((entry.scenario)(None), entry.ops));
+    let built_in = all().iter().chain(taught).map(|entry| ((entry.scenario)(None), entry.info.ops));
     let programs = std::iter::repeat_n((program::scenario(own, source), &["get x"][..]), 4);
 
     built_in.chain(programs).zip(0..).map(|((usual, ops), seed)| {

@@ -83,7 +83,7 @@ pub fn knobs(scenario: &Scenario) -> Vec<SweepParameter> {
     let usual = (entry.default_params)();
     let param = |name: &str| scenario.params.get(name).unwrap_or(&usual[name]);
     let durations = entry.durations();
-    for (name, _) in entry.params {
+    for (name, _) in entry.info.params {
         if let Some(value) = param(name).as_u64() {
             add(&format!("params.{name}"), name, value, durations.contains(name));
         }

@@ -88,7 +88,7 @@ fn download(name: &str, text: &str) {
 fn NewProtocol() -> Html {
     let actions = use_actions();
     let Some(entry) = protocol(program::NAME) else { return html! { <span /> } };
-    let examples = (entry.examples)();
+    let examples = (entry.info.examples)();
     let mut rows = vec![(String::new(), "New protocol…".to_owned(), "")];
     rows.extend(
         examples

@@ -104,13 +104,13 @@ pub fn more_button(actions: &Actions, pop: &Option<Pop>) -> Html {
 fn chooser(actions: &Actions, scenario: &Rc<Scenario>, pop: &Option<Pop>) -> Html {
     let recorded = is_recorded(scenario).then(|| title(scenario));
     // Order the chapters by their first registered protocol. The specifications are not for teaching, and come last.
-    let is_specification = |entry: &ProtocolEntry| entry.chapter == reference::CHAPTER;
+    let is_specification = |entry: &ProtocolEntry| entry.info.chapter == reference::CHAPTER;
     let group = |entry: &ProtocolEntry| {
-        if is_specification(entry) { SPECIFICATIONS_GROUP_LABEL } else { entry.chapter }
+        if is_specification(entry) { SPECIFICATIONS_GROUP_LABEL } else { entry.info.chapter }
     };
     let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
     entries.sort_by_key(|entry| {
-        (is_specification(entry), all().iter().position(|first| first.chapter == entry.chapter))
+        (is_specification(entry), all().iter().position(|first| first.chapter == entry.info.chapter))
     });
     let mut choices: Vec<(AttrValue, AttrValue)> =
         entries.iter().map(|entry| (entry.name.into(), entry.title.into())).collect();

@@ -23,5 +23,5 @@ pub fn switches(RunProps { actions, doc, .. }: &RunProps) -> Html {
             </label>
         })
     };
-    html! { <div role="group" aria-label="The protocol's options">{ for entry.params.iter().filter_map(switch) }</div> }
+    html! { <div role="group" aria-label="The protocol's options">{ for entry.info.params.iter().filter_map(switch) }</div> }
 }

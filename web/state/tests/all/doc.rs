@@ -231,7 +231,7 @@ fn reset_brings_back_what_was_opened_and_can_be_undone() {
 #[test]
 fn playing_halts_where_an_invariant_breaks() {
     let entry = protocol("raft").expect("raft is registered");
-    let broken = (entry.examples)().into_iter().find(|(title, _)| title.contains("not persisted"));
+    let broken = (entry.info.examples)().into_iter().find(|(title, _)| title.contains("not persisted"));
     let (_, scenario) = broken.expect("there is such an example");
     let mut doc = Rc::new(OpenDocument::open(1, scenario, None, false, || 0.0).expect("it runs"));
     doc = after(&doc, [DocumentAction::TogglePlay]);

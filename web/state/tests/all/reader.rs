@@ -43,7 +43,7 @@ impl Reader {
     }
 
     pub fn of_example(name: &str, title: &str) -> Reader {
-        let examples = (protocol(name).unwrap().examples)();
+        let examples = (protocol(name).unwrap().info.examples)();
         Reader::of(&examples.into_iter().find(|example| example.0 == title).unwrap().1.into())
     }
 

@@ -74,7 +74,7 @@ fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
         assert!(calls(&quiet).is_empty() && quiet.scenario.script.is_empty(), "{address}");
 
         let buttons = verbs(&quiet.scenario).len();
-        assert_eq!(buttons == 0, entry.ops.is_empty() || quiet.scenario.workload.clients == 0, "{address}");
+        assert_eq!(buttons == 0, entry.info.ops.is_empty() || quiet.scenario.workload.clients == 0, "{address}");
         for place in 0..buttons {
             let twice = call(&call(&quiet, place, A), place, A);
             assert_eq!(calls(&twice).len(), 2, "{address}");

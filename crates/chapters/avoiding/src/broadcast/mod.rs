@@ -14,7 +14,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 
@@ -50,33 +50,23 @@ impl Protocol for Broadcast {
     type Ret = &'static str;
     const NAME: &'static str = "broadcast";
     const TITLE: &'static str = "Broadcast";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Sends one message to all servers, of which some never get it if the sender crashes midway";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["hello"];
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["hello"],
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Broadcast, String> {
         if nodes.servers == 0 {
             return Err("there must be a server".to_owned());
         }
         Ok(Broadcast { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(20));
-        scenario.workload.clients = 1;
-        let client = NodeId::client(0);
-        for (at, text, server) in [(50, "lunch at one", 0), (250, "lunch at two", 1.min(scenario.nodes - 1))]
-        {
-            let node = Some(NodeId::server(server));
-            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Broadcast>) {
@@ -114,18 +104,31 @@ impl Protocol for Broadcast {
         }
     }
 
-    fn status(&self, (): &(), _: &Received) -> Status {
-        Status { role: "server", weight: Weight::Thin, epoch: None }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Broadcast>>> {
+        vec![Box::<received::TakenOnce>::default()]
     }
 
-    fn pictures(&self, _: Option<&()>, disk: &Received) -> Vec<Picture> {
-        received::picture(disk, std::iter::empty()).into_iter().collect()
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["relay=true"]).workload(hunted::NEWS)
     }
+}
 
-    fn view(&self, (): &(), disk: &Received) -> View {
-        received::view(View::default(), disk)
+impl Broadcast {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        scenario.workload.clients = 1;
+        let client = NodeId::client(0);
+        for (at, text, server) in [(50, "lunch at one", 0), (250, "lunch at two", 1.min(scenario.nodes - 1))]
+        {
+            let node = Some(NodeId::server(server));
+            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
+        }
+        scenario
     }
+}
 
+impl Words for Broadcast {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, text, sentence) = match msg {
             Msg::Begin(text) => ("begin", text, format!("Tell everybody: “{text}”.")),
@@ -137,12 +140,18 @@ impl Protocol for Broadcast {
     fn describe_timer(&self, (): &()) -> String {
         String::new()
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Broadcast>>> {
-        vec![Box::<received::TakenOnce>::default()]
+impl Pictures for Broadcast {
+    fn status(&self, (): &(), _: &Received) -> Status {
+        Status { role: "server", weight: Weight::Thin, epoch: None }
     }
 
-    fn promises(&self) -> Promises {
-        Promises::default().option(&["relay=true"]).workload(hunted::NEWS)
+    fn pictures(&self, _: Option<&()>, disk: &Received) -> Vec<Picture> {
+        received::picture(disk, std::iter::empty()).into_iter().collect()
+    }
+
+    fn view(&self, (): &(), disk: &Received) -> View {
+        received::view(View::default(), disk)
     }
 }

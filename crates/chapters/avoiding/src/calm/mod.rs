@@ -32,7 +32,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 
@@ -111,15 +111,19 @@ impl Protocol for Calm {
     type Ret = Ret;
     const NAME: &'static str = "calm";
     const TITLE: &'static str = "Conclusions in any order (CALM)";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Shows which conclusions need no coordination: those that a later fact cannot refute";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("link {} {}", "link {} to {}")];
-    const OPS: &'static [&'static str] = &["link root a", "link a b", "add 100", "take 80", "seal", "read"];
-    const BUTTONS: &'static [&'static str] = &["link root a", "read"];
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["link root a", "link a b", "add 100", "take 80", "seal", "read"],
+        buttons: &["link root a", "read"],
+        spoken: &[("link {} {}", "link {} to {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Calm, String> {
         match params.resend {
@@ -129,31 +133,6 @@ impl Protocol for Calm {
             }
             _ => Ok(Calm { params, clients: nodes.clients }),
         }
-    }
-
-    /// Two clients submit one link each. A and B receive the links in opposite orders.
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let servers = nodes.unwrap_or(2);
-        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, servers) };
-        scenario.network.latency = Latency::Constant(Ns::ms(20));
-        scenario.workload.clients = 2;
-        let ask = |client, op: &str, node| {
-            let node = Some(NodeId::server(node));
-            Action::Op { client: NodeId::client(client), op: op.to_owned(), node }
-        };
-        scenario.push(Ns::ms(100), ask(0, "link root a", 0));
-        if servers > 1 {
-            let (from, to) = (NodeId::server(0), NodeId::server(1));
-            scenario.push(Ns::ms(110), Action::Cut { from, to, until: Some(Ns::ms(300)) });
-        }
-        scenario.push(Ns::ms(200), ask(1, "link a b", 1.min(servers.saturating_sub(1))));
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut garbage = Self::scenario(None);
-        garbage.params.insert("program".to_owned(), "garbage".into());
-        vec![("For want of a link, what is in use is freed", garbage)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Calm>) -> State {
@@ -169,40 +148,6 @@ impl Protocol for Calm {
             State::Client(client) => client.on(&self.params, event, ctx),
             State::Server => self.on_server(event, ctx),
         }
-    }
-
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        describe::status(state)
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        match state {
-            Some(State::Client(_)) => Vec::new(),
-            _ => disk.pictures(self.params.program),
-        }
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        match state {
-            State::Client(client) => client.view(disk),
-            State::Server => disk.view(self.params.program),
-        }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, _: &Timer) -> String {
-        "no answer yet".to_owned()
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(match ret {
-            Ret::Ok => CallStatus::Ok.into(),
-            Ret::Value(value) => call::Answer::value(value),
-            Ret::Refused(_) => CallStatus::Refused.into(),
-        })
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Calm>>> {
@@ -223,5 +168,72 @@ impl Protocol for Calm {
             .sizes(&[2, 3])
             .option(&["program=deadlock", "program=balance coordinate=true"])
             .workload(ops)
+    }
+}
+
+impl Calm {
+    /// Two clients submit one link each. A and B receive the links in opposite orders.
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(2);
+        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, servers) };
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        scenario.workload.clients = 2;
+        let ask = |client, op: &str, node| {
+            let node = Some(NodeId::server(node));
+            Action::Op { client: NodeId::client(client), op: op.to_owned(), node }
+        };
+        scenario.push(Ns::ms(100), ask(0, "link root a", 0));
+        if servers > 1 {
+            let (from, to) = (NodeId::server(0), NodeId::server(1));
+            scenario.push(Ns::ms(110), Action::Cut { from, to, until: Some(Ns::ms(300)) });
+        }
+        scenario.push(Ns::ms(200), ask(1, "link a b", 1.min(servers.saturating_sub(1))));
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut garbage = Self::scenario(None);
+        garbage.params.insert("program".to_owned(), "garbage".into());
+        vec![("For want of a link, what is in use is freed", garbage)]
+    }
+}
+
+impl Words for Calm {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, _: &Timer) -> String {
+        "no answer yet".to_owned()
+    }
+}
+
+impl Pictures for Calm {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        match state {
+            Some(State::Client(_)) => Vec::new(),
+            _ => disk.pictures(self.params.program),
+        }
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        match state {
+            State::Client(client) => client.view(disk),
+            State::Server => disk.view(self.params.program),
+        }
+    }
+}
+
+impl Measures for Calm {
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(match ret {
+            Ret::Ok => CallStatus::Ok.into(),
+            Ret::Value(value) => call::Answer::value(value),
+            Ret::Refused(_) => CallStatus::Refused.into(),
+        })
     }
 }

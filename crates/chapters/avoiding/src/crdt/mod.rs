@@ -39,7 +39,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::stamp::version::Dot;
@@ -73,6 +73,10 @@ pub enum Timer {
 }
 
 impl Crdt {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+
     fn replica(&self, ctx: &Ctx<'_, Crdt>) -> Replica {
         ctx.stable().clone().unwrap_or_else(|| Replica::new(self.params.kind))
     }
@@ -264,15 +268,19 @@ impl Protocol for Crdt {
     type Ret = Ret;
     const NAME: &'static str = "crdt";
     const TITLE: &'static str = "Replicated data types (CRDTs)";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Every replica accepts updates at once, and replicas that have seen the same updates agree";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("type {} {}", "type at {}: {}")];
-    const OPS: &'static [&'static str] = &["add milk", "remove milk", "read"];
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["add milk", "remove milk", "read"],
+        spoken: &[("type {} {}", "type at {}: {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Crdt, String> {
         match () {
@@ -288,14 +296,6 @@ impl Protocol for Crdt {
             }
             () => Ok(Crdt { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(3))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Crdt>) -> State {
@@ -314,77 +314,6 @@ impl Protocol for Crdt {
             State::Replica(next) => self.on_replica(next, event, ctx),
             State::Client(calls) => self.on_client(calls, event, ctx),
         }
-    }
-
-    fn status(&self, state: &State, _: &Option<Replica>) -> Status {
-        let role = if matches!(state, State::Client(_)) { "client" } else { "replica" };
-        Status { role, weight: Weight::Thin, epoch: None }
-    }
-
-    fn pictures(&self, _: Option<&State>, disk: &Option<Replica>) -> Vec<Picture> {
-        disk.iter().flat_map(|replica| describe::pictures(&self.params, &replica.data)).collect_vec()
-    }
-
-    fn gauges(&self, state: &State, disk: &Option<Replica>) -> Vec<Gauge> {
-        if let State::Client(_) = state {
-            return Vec::new();
-        }
-        let empty = Replica::new(self.params.kind);
-        let replica = disk.as_ref().unwrap_or(&empty);
-        let lost = replica.lost_writes(&self.params).map(|lost| Gauge::level("lost writes", lost));
-        let kept = Gauge::level("things kept", replica.data.size() + replica.log.len());
-        [Gauge::level("updates seen", replica.seen.len()), kept].into_iter().chain(lost).collect()
-    }
-
-    fn view(&self, state: &State, disk: &Option<Replica>) -> View {
-        if let State::Client(calls) = state {
-            return View::default().field("waiting", calls.waiting());
-        }
-        let empty = Replica::new(self.params.kind);
-        let replica = disk.as_ref().unwrap_or(&empty);
-        let view = match &replica.data {
-            Data::Text(text) => View::default().durable("text", text.read()),
-            data => View::default().durable("value", data.read(self.params.kind)),
-        };
-        let view = match &replica.data {
-            Data::LatestByKey(map) => view.durable("tombstones", map.tombstones()),
-            _ => view,
-        };
-        view.durable("updates seen", replica.seen.len())
-            .durable("things kept", replica.data.size() + replica.log.len())
-            .durable("too early", replica.early.len())
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(self.params.kind, msg)
-    }
-
-    /// Estimates the size in bytes from the number of update IDs and entries.
-    fn size(&self, msg: &Msg) -> u32 {
-        let things = match msg {
-            Msg::Ask(..) | Msg::Answer(..) => 0,
-            Msg::Seen(seen, _) => seen.len(),
-            Msg::Merge(news) => news.seen.len() + news.kept.len() + 4 * news.data.size(),
-            Msg::Updates(updates) => updates.iter().map(|update| 5 + update.after.len()).sum(),
-        };
-        40 + 8 * things as u32
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Compare => "compare with another replica",
-            Timer::Patience => "the client's patience",
-        }
-        .to_owned()
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(match ret {
-            Ret::Ok => CallStatus::Ok.into(),
-            Ret::Value(value) => call::Answer::value(value),
-            Ret::Refused(_) => CallStatus::Refused.into(),
-            Ret::NoAnswer => CallStatus::Unknown.into(),
-        })
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Crdt>>> {
@@ -418,6 +347,83 @@ impl Protocol for Crdt {
                 "type=last-writer-wins-map",
             ])
             .workload(ops)
+    }
+}
+
+impl Words for Crdt {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self.params.kind, msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Compare => "compare with another replica",
+            Timer::Patience => "the client's patience",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Crdt {
+    fn status(&self, state: &State, _: &Option<Replica>) -> Status {
+        let role = if matches!(state, State::Client(_)) { "client" } else { "replica" };
+        Status { role, weight: Weight::Thin, epoch: None }
+    }
+
+    fn pictures(&self, _: Option<&State>, disk: &Option<Replica>) -> Vec<Picture> {
+        disk.iter().flat_map(|replica| describe::pictures(&self.params, &replica.data)).collect_vec()
+    }
+
+    fn view(&self, state: &State, disk: &Option<Replica>) -> View {
+        if let State::Client(calls) = state {
+            return View::default().field("waiting", calls.waiting());
+        }
+        let empty = Replica::new(self.params.kind);
+        let replica = disk.as_ref().unwrap_or(&empty);
+        let view = match &replica.data {
+            Data::Text(text) => View::default().durable("text", text.read()),
+            data => View::default().durable("value", data.read(self.params.kind)),
+        };
+        let view = match &replica.data {
+            Data::LatestByKey(map) => view.durable("tombstones", map.tombstones()),
+            _ => view,
+        };
+        view.durable("updates seen", replica.seen.len())
+            .durable("things kept", replica.data.size() + replica.log.len())
+            .durable("too early", replica.early.len())
+    }
+}
+
+impl Measures for Crdt {
+    fn gauges(&self, state: &State, disk: &Option<Replica>) -> Vec<Gauge> {
+        if let State::Client(_) = state {
+            return Vec::new();
+        }
+        let empty = Replica::new(self.params.kind);
+        let replica = disk.as_ref().unwrap_or(&empty);
+        let lost = replica.lost_writes(&self.params).map(|lost| Gauge::level("lost writes", lost));
+        let kept = Gauge::level("things kept", replica.data.size() + replica.log.len());
+        [Gauge::level("updates seen", replica.seen.len()), kept].into_iter().chain(lost).collect()
+    }
+
+    /// Estimates the size in bytes from the number of update IDs and entries.
+    fn size(&self, msg: &Msg) -> u32 {
+        let things = match msg {
+            Msg::Ask(..) | Msg::Answer(..) => 0,
+            Msg::Seen(seen, _) => seen.len(),
+            Msg::Merge(news) => news.seen.len() + news.kept.len() + 4 * news.data.size(),
+            Msg::Updates(updates) => updates.iter().map(|update| 5 + update.after.len()).sum(),
+        };
+        40 + 8 * things as u32
+    }
+
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(match ret {
+            Ret::Ok => CallStatus::Ok.into(),
+            Ret::Value(value) => call::Answer::value(value),
+            Ret::Refused(_) => CallStatus::Refused.into(),
+            Ret::NoAnswer => CallStatus::Unknown.into(),
+        })
     }
 }
 

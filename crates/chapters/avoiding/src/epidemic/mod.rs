@@ -23,7 +23,7 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{self, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -131,16 +131,19 @@ impl Protocol for Epidemic {
     type Ret = &'static str;
     const NAME: &'static str = "epidemic";
     const TITLE: &'static str = "Epidemic updates";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Spreads an update among many sites: each tells random others, and stops when most seem to know it";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["nodes=6"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("write {} {}", "write {}={}")];
-    const OPS: &'static [&'static str] = &["write x 1", "delete x"];
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["nodes=6"],
+        ops: &["write x 1", "delete x"],
+        spoken: &[("write {} {}", "write {}={}")],
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Epidemic, String> {
         match () {
@@ -149,16 +152,6 @@ impl Protocol for Epidemic {
             () if params.k == 0 => Err("`k` must be at least 1".to_owned()),
             () => Ok(Epidemic { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario =
-            Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(20)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(10));
-        scenario.workload.clients = 1;
-        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
-        scenario.push(Ns::ms(85), Action::Op { client, op: "write x 1".to_owned(), node });
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Epidemic>) -> Site {
@@ -187,17 +180,54 @@ impl Protocol for Epidemic {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Epidemic>>> {
+        vec![Box::new(StaysDeleted::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .sizes(&[4, 8])
+            .option(&["direction=pull", "direction=push-pull"])
+            .option(&["anti_entropy=2"])
+            .option(&["loses_interest=coin"])
+            .workload(&["write x {c}{n}", "write y {c}{n}", "delete x"])
+    }
+}
+
+impl Epidemic {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario =
+            Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(20)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario.workload.clients = 1;
+        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
+        scenario.push(Ns::ms(85), Action::Op { client, op: "write x 1".to_owned(), node });
+        scenario
+    }
+}
+
+impl Words for Epidemic {
+    /// Returns no name: this protocol uses an epoch only to highlight the sites that are spreading a rumour.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        site::describe(msg)
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "next cycle".to_owned()
+    }
+}
+
+impl Pictures for Epidemic {
     fn status(&self, site: &Site, items: &Items) -> Status {
         match site.is_hot() {
             true => Status { role: "spreads", weight: Weight::Thick, epoch: Some(1) },
             false if items.is_empty() => Status { role: "knows nothing", weight: Weight::Thin, epoch: None },
             false => Status { role: "knows", weight: Weight::Thin, epoch: None },
         }
-    }
-
-    /// Returns no name: this protocol uses an epoch only to highlight the sites that are spreading a rumour.
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
     }
 
     fn pictures(&self, site: Option<&Site>, items: &Items) -> Vec<Picture> {
@@ -212,10 +242,6 @@ impl Protocol for Epidemic {
         vec![if site.is_some_and(Site::is_hot) { picture.of_epoch(1) } else { picture }]
     }
 
-    fn gauges(&self, site: &Site, items: &Items) -> Vec<Gauge> {
-        vec![Gauge::level("knows", items.len()), Gauge::level("spreads", site.hot_keys().count())]
-    }
-
     fn view(&self, site: &Site, items: &Items) -> View {
         let view = View::default().field("hot", site.hot());
         items.iter().fold(view, |view, (key, item)| match &item.value {
@@ -223,26 +249,11 @@ impl Protocol for Epidemic {
             None => view.durable("death certificate", key),
         })
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        site::describe(msg)
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "next cycle".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Epidemic>>> {
-        vec![Box::new(StaysDeleted::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .sizes(&[4, 8])
-            .option(&["direction=pull", "direction=push-pull"])
-            .option(&["anti_entropy=2"])
-            .option(&["loses_interest=coin"])
-            .workload(&["write x {c}{n}", "write y {c}{n}", "delete x"])
+impl Measures for Epidemic {
+    fn gauges(&self, site: &Site, items: &Items) -> Vec<Gauge> {
+        vec![Gauge::level("knows", items.len()), Gauge::level("spreads", site.hot_keys().count())]
     }
 }
 

@@ -25,7 +25,7 @@ use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -106,6 +106,22 @@ impl Server {
 
 /// Gossip and tree construction (§3.5).
 impl Plumtree {
+    /// Four broadcasts. B, an inner node of the tree, crashes before the third.
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(8);
+        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, servers) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario.workload.clients = 1;
+        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
+        for (at, text) in [(50, "one"), (250, "two"), (450, "three"), (750, "four")] {
+            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
+        }
+        if servers > 1 {
+            scenario.push(Ns::ms(400), Action::Crash { node: NodeId::server(1) });
+        }
+        scenario
+    }
+
     fn on_gossip(
         &self,
         server: &mut Server,
@@ -285,13 +301,16 @@ impl Protocol for Plumtree {
     type Ret = &'static str;
     const NAME: &'static str = "plumtree";
     const TITLE: &'static str = "Plumtree";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "Broadcasts along a tree, so that each server gets one copy, and repairs the tree over the other links";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["hello"];
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        ops: &["hello"],
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Plumtree, String> {
         match () {
@@ -299,22 +318,6 @@ impl Protocol for Plumtree {
             () if params.links < 2 => Err("`links` must be at least 2: a ring needs two".to_owned()),
             () => Ok(Plumtree { neighbours: overlay::draw(nodes.servers, params.links), params }),
         }
-    }
-
-    /// Four broadcasts. B, an inner node of the tree, crashes before the third.
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let servers = nodes.unwrap_or(8);
-        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, servers) };
-        scenario.network.latency = Latency::Constant(Ns::ms(10));
-        scenario.workload.clients = 1;
-        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
-        for (at, text) in [(50, "one"), (250, "two"), (450, "three"), (750, "four")] {
-            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
-        }
-        if servers > 1 {
-            scenario.push(Ns::ms(400), Action::Crash { node: NodeId::server(1) });
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Plumtree>) -> Server {
@@ -348,6 +351,32 @@ impl Protocol for Plumtree {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Plumtree>>> {
+        vec![Box::<received::TakenOnce>::default()]
+    }
+
+    fn promises(&self) -> Promises {
+        // There is no retransmission, and failed neighbours are not replaced.
+        let failures = [Hazard::Loss, Hazard::Partition, Hazard::Crash, Hazard::ManyCrashes, Hazard::Restart];
+        Promises::default()
+            .model("convergence of message", Hazards::ASYNCHRONOUS.without(&failures))
+            .sizes(&[5, 8])
+            .option(&["threshold=1"])
+            .workload(hunted::NEWS)
+    }
+}
+
+impl Words for Plumtree {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, text: &EcoString) -> String {
+        format!("“{text}” is missing")
+    }
+}
+
+impl Pictures for Plumtree {
     fn status(&self, server: &Server, _: &Received) -> Status {
         match server.missing.is_empty() {
             true => Status { role: "server", weight: Weight::Thin, epoch: None },
@@ -380,30 +409,10 @@ impl Protocol for Plumtree {
     fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
         Some(tree::illustrate(run))
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
+impl Measures for Plumtree {
     fn size(&self, msg: &Msg) -> u32 {
         if matches!(msg, Msg::Begin(_) | Msg::Gossip(..)) { 1_000 } else { 40 }
-    }
-
-    fn describe_timer(&self, text: &EcoString) -> String {
-        format!("“{text}” is missing")
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Plumtree>>> {
-        vec![Box::<received::TakenOnce>::default()]
-    }
-
-    fn promises(&self) -> Promises {
-        // There is no retransmission, and failed neighbours are not replaced.
-        let failures = [Hazard::Loss, Hazard::Partition, Hazard::Crash, Hazard::ManyCrashes, Hazard::Restart];
-        Promises::default()
-            .model("convergence of message", Hazards::ASYNCHRONOUS.without(&failures))
-            .sizes(&[5, 8])
-            .option(&["threshold=1"])
-            .workload(hunted::NEWS)
     }
 }

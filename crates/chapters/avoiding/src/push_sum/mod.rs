@@ -27,7 +27,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -107,6 +107,23 @@ impl fmt::Display for Op {
 }
 
 impl PushSum {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(2_050), ..Scenario::new(Self::NAME, nodes.unwrap_or(6)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut sum = Self::scenario(None);
+        sum.params.insert("wanted".to_owned(), "sum".into());
+        let mut change = Self::scenario(None);
+        change.until = Ns::ms(4_050);
+        change.workload.clients = 1;
+        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
+        change.push(Ns::ms(1_550), Action::Op { client, op: "add 60".to_owned(), node });
+        vec![("The sum of all values", sum), ("One value changes", change)]
+    }
+
     /// Returns the minimum or maximum of the two, or `None` when computing an average or a sum.
     fn extreme(&self, one: Mass, other: Mass) -> Option<Mass> {
         match self.params.wanted {
@@ -193,12 +210,16 @@ impl Protocol for PushSum {
     type Ret = &'static str;
     const NAME: &'static str = "push_sum";
     const TITLE: &'static str = "Push-Sum";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Computes an average without a coordinator: each node keeps giving half of its sum to a random other";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["add 50", "add -50"];
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        ops: &["add 50", "add -50"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<PushSum, String> {
         match () {
@@ -206,23 +227,6 @@ impl Protocol for PushSum {
             () if params.round == Ns::ZERO => Err("`round` must be more than 0".to_owned()),
             () => Ok(PushSum { params, servers: nodes.servers }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::ms(2_050), ..Scenario::new(Self::NAME, nodes.unwrap_or(6)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(10));
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut sum = Self::scenario(None);
-        sum.params.insert("wanted".to_owned(), "sum".into());
-        let mut change = Self::scenario(None);
-        change.until = Ns::ms(4_050);
-        change.workload.clients = 1;
-        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
-        change.push(Ns::ms(1_550), Action::Op { client, op: "add 60".to_owned(), node });
-        vec![("The sum of all values", sum), ("One value changes", change)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, PushSum>) {
@@ -315,29 +319,22 @@ impl Protocol for PushSum {
         }
     }
 
-    fn status(&self, (): &(), _: &Node) -> Status {
-        Status { role: "node", weight: Weight::Thin, epoch: None }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<PushSum>>> {
+        vec![Box::new(NothingFromNothing::default())]
     }
 
-    fn pictures(&self, _: Option<&()>, node: &Node) -> Vec<Picture> {
-        let mass = node.mass;
-        if mass == Mass::default() {
-            return Vec::new();
-        }
-        let parts = format!("{} / {}", mass.sum_in_words(), mass.weight_in_words());
-        vec![
-            Picture::value("estimate", Item::new(mass.estimate_in_words())),
-            Picture::value("sum / weight", Item::new(parts)),
-        ]
+    fn promises(&self) -> Promises {
+        // A duplicated message counts its weight twice, unless messages carry running sums.
+        let copies: &[Hazard] = if self.params.running_sums { &[] } else { &[Hazard::Duplicate] };
+        Promises::invariants(hunted::NO_RESTART.without(copies)).option(&["running_sums=true"]).option(&[
+            "wanted=sum",
+            "wanted=minimum",
+            "wanted=maximum",
+        ])
     }
+}
 
-    fn view(&self, (): &(), node: &Node) -> View {
-        View::default()
-            .field("estimate", node.mass.estimate_in_words())
-            .field("sum", node.mass.sum_in_words())
-            .field("weight", node.mass.weight_in_words())
-    }
-
+impl Words for PushSum {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Share(share) => {
@@ -364,19 +361,30 @@ impl Protocol for PushSum {
     fn describe_timer(&self, (): &()) -> String {
         "next round".to_owned()
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<PushSum>>> {
-        vec![Box::new(NothingFromNothing::default())]
+impl Pictures for PushSum {
+    fn status(&self, (): &(), _: &Node) -> Status {
+        Status { role: "node", weight: Weight::Thin, epoch: None }
     }
 
-    fn promises(&self) -> Promises {
-        // A duplicated message counts its weight twice, unless messages carry running sums.
-        let copies: &[Hazard] = if self.params.running_sums { &[] } else { &[Hazard::Duplicate] };
-        Promises::invariants(hunted::NO_RESTART.without(copies)).option(&["running_sums=true"]).option(&[
-            "wanted=sum",
-            "wanted=minimum",
-            "wanted=maximum",
-        ])
+    fn pictures(&self, _: Option<&()>, node: &Node) -> Vec<Picture> {
+        let mass = node.mass;
+        if mass == Mass::default() {
+            return Vec::new();
+        }
+        let parts = format!("{} / {}", mass.sum_in_words(), mass.weight_in_words());
+        vec![
+            Picture::value("estimate", Item::new(mass.estimate_in_words())),
+            Picture::value("sum / weight", Item::new(parts)),
+        ]
+    }
+
+    fn view(&self, (): &(), node: &Node) -> View {
+        View::default()
+            .field("estimate", node.mass.estimate_in_words())
+            .field("sum", node.mass.sum_in_words())
+            .field("weight", node.mass.weight_in_words())
     }
 }
 

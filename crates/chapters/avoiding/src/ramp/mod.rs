@@ -41,7 +41,7 @@ use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -215,15 +215,19 @@ impl Protocol for Ramp {
     type Ret = Ret;
     const NAME: &'static str = "ramp";
     const TITLE: &'static str = "RAMP: atomic reads";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Readers see all writes of a transaction or none, and nobody waits for another";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const BUTTONS: &'static [&'static str] = &["write x={n}, write y={n}", "read x, read y"];
-    const OPS: &'static [&'static str] = &["txn w x 1, w y 1", "txn r x, r y", "txn r x, w x 2"];
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["txn w x 1, w y 1", "txn r x, r y", "txn r x, w x 2"],
+        buttons: &["write x={n}, write y={n}", "read x, read y"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Ramp, String> {
         match params.resend {
@@ -233,27 +237,6 @@ impl Protocol for Ramp {
             }
             _ => Ok(Ramp { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.workload.clients = 3;
-        scenario.workload.every = Ns::ms(200);
-        let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
-        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let with = |name: &str, value: &str| {
-            let mut scenario = between();
-            scenario.params.insert(name.to_owned(), value.into());
-            scenario
-        };
-        vec![
-            ("A read comes between two commits", between()),
-            ("Without a second round, half a transaction is read", with("variant", "one-round")),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Ramp>) -> State {
@@ -266,33 +249,6 @@ impl Protocol for Ramp {
             (State::Server, Event::Message { from, msg }) => server::on(&self.params, from, msg, ctx),
             (State::Server, _) => {}
         }
-    }
-
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        describe::status(state)
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        if let Some(State::Client(_)) = state { Vec::new() } else { vec![disk.picture()] }
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        match state {
-            State::Client(client) => client.view(),
-            State::Server => disk.view(),
-        }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, _: &Timer) -> String {
-        "no answer yet".to_owned()
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(ret.into())
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Ramp>>> {
@@ -311,6 +267,62 @@ impl Protocol for Ramp {
                 "txn r x, r y, r z",
                 "txn r x, r y",
             ])
+    }
+}
+
+impl Ramp {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
+        scenario.workload.clients = 3;
+        scenario.workload.every = Ns::ms(200);
+        let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let with = |name: &str, value: &str| {
+            let mut scenario = between();
+            scenario.params.insert(name.to_owned(), value.into());
+            scenario
+        };
+        vec![
+            ("A read comes between two commits", between()),
+            ("Without a second round, half a transaction is read", with("variant", "one-round")),
+        ]
+    }
+}
+
+impl Words for Ramp {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, _: &Timer) -> String {
+        "no answer yet".to_owned()
+    }
+}
+
+impl Pictures for Ramp {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        if let Some(State::Client(_)) = state { Vec::new() } else { vec![disk.picture()] }
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        match state {
+            State::Client(client) => client.view(),
+            State::Server => disk.view(),
+        }
+    }
+}
+
+impl Measures for Ramp {
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(ret.into())
     }
 }
 

@@ -26,7 +26,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -143,6 +143,18 @@ impl std::str::FromStr for Nothing {
 
 /// The failure detector (§3.1).
 impl Swim {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(MEMBERS);
+        let suspicion = suspicion(servers);
+        let mut scenario = Scenario { until: Ns::s(7) + suspicion, ..Scenario::new(Self::NAME, servers) };
+        scenario.params.insert("suspicion".to_owned(), suspicion.0.into());
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(20), max: Ns::ms(50) };
+        scenario.workload.clients = 0;
+        let last = NodeId::server(servers.saturating_sub(1));
+        scenario.push(Ns::ms(2_500), Action::Crash { node: last });
+        scenario
+    }
+
     /// Starts a period: suspects the member that did not answer in the last one, and pings the next.
     fn on_period(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) {
         ctx.set_timer_after(Timer::Period, self.params.period);
@@ -389,12 +401,15 @@ impl Protocol for Swim {
     type Ret = Nothing;
     const NAME: &'static str = "swim";
     const TITLE: &'static str = "SWIM membership";
-    const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "Finds the failed members of a large group: each pings one other at a time, and news rides on the pings";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        chapter: "Avoiding consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Swim, String> {
         match () {
@@ -405,18 +420,6 @@ impl Protocol for Swim {
             }
             () => Ok(Swim { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let servers = nodes.unwrap_or(MEMBERS);
-        let suspicion = suspicion(servers);
-        let mut scenario = Scenario { until: Ns::s(7) + suspicion, ..Scenario::new(Self::NAME, servers) };
-        scenario.params.insert("suspicion".to_owned(), suspicion.0.into());
-        scenario.network.latency = Latency::Uniform { min: Ns::ms(20), max: Ns::ms(50) };
-        scenario.workload.clients = 0;
-        let last = NodeId::server(servers.saturating_sub(1));
-        scenario.push(Ns::ms(2_500), Action::Crash { node: last });
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Swim>) -> Member {
@@ -456,6 +459,34 @@ impl Protocol for Swim {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Swim>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // Any member that is out of reach for long enough is declared dead.
+        Promises::invariants(hunted::FAIL_STOP.with(&[Hazard::Duplicate]))
+            .latency(Ns(self.params.answer_within.0 / 3))
+            .sizes(&[3, 5, 8])
+            .option(&["period=250ms answer_within=150ms"])
+    }
+}
+
+impl Words for Swim {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Period => "next period".to_owned(),
+            Timer::NoAnswer => "no answer".to_owned(),
+            Timer::Suspicion(suspect) => format!("suspicion of {suspect}"),
+        }
+    }
+}
+
+impl Pictures for Swim {
     fn status(&self, member: &Member, _: &Option<u32>) -> Status {
         match member.members.with(Health::Suspect, member.me).is_empty() {
             true => Status { role: "member", weight: Weight::Thin, epoch: None },
@@ -478,33 +509,11 @@ impl Protocol for Swim {
             .field("incarnation", mine.incarnation)
             .durable("life", mine.life)
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
+impl Measures for Swim {
     /// Approximates a UDP packet: a fixed header plus the piggybacked updates.
     fn size(&self, msg: &Msg) -> u32 {
         40 + 10 * msg.news.len() as u32
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Period => "next period".to_owned(),
-            Timer::NoAnswer => "no answer".to_owned(),
-            Timer::Suspicion(suspect) => format!("suspicion of {suspect}"),
-        }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Swim>>> {
-        lightcone_sim::explored::monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // Any member that is out of reach for long enough is declared dead.
-        Promises::invariants(hunted::FAIL_STOP.with(&[Hazard::Duplicate]))
-            .latency(Ns(self.params.answer_within.0 / 3))
-            .sizes(&[3, 5, 8])
-            .option(&["period=250ms answer_within=150ms"])
     }
 }

@@ -28,7 +28,7 @@ use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -80,6 +80,22 @@ pub enum State {
 }
 
 impl Bank {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        // High latency keeps money in flight.
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(30), max: Ns::ms(120) };
+        scenario.workload.start = Ns::ms(600);
+        scenario.workload.every = Ns::s(1);
+        scenario.workload.ops = vec![WeightedOp { op: Take.to_string(), weight: 1 }];
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut naive = Bank::scenario(None);
+        naive.params.insert("snapshot".to_owned(), "naive".into());
+        vec![("Naive: everybody writes down a balance", naive)]
+    }
+
     pub fn issued(&self) -> u64 {
         self.params.initial * u64::from(self.servers)
     }
@@ -124,13 +140,17 @@ impl Protocol for Bank {
 
     const NAME: &'static str = "bank";
     const TITLE: &'static str = "Snapshots of a bank";
-    const EPOCH: &'static str = "snapshot";
     const SUMMARY: &'static str =
         "A Chandy-Lamport snapshot counts all the money of a running bank, including payments in flight";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const LEGEND: Legend = describe::LEGEND;
-    const OPS: &'static [&'static str] = &["snapshot"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        ops: &["snapshot"],
+        epoch: "snapshot",
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Bank, String> {
         if params.initial > 1_000_000_000 {
@@ -142,22 +162,6 @@ impl Protocol for Bank {
             }
         }
         Ok(Bank { params, servers: nodes.servers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        // High latency keeps money in flight.
-        scenario.network.latency = Latency::Uniform { min: Ns::ms(30), max: Ns::ms(120) };
-        scenario.workload.start = Ns::ms(600);
-        scenario.workload.every = Ns::s(1);
-        scenario.workload.ops = vec![WeightedOp { op: Take.to_string(), weight: 1 }];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut naive = Bank::scenario(None);
-        naive.params.insert("snapshot".to_owned(), "naive".into());
-        vec![("Naive: everybody writes down a balance", naive)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Bank>) -> State {
@@ -194,30 +198,20 @@ impl Protocol for Bank {
         }
     }
 
-    fn status(&self, state: &State, _: &bool) -> Status {
-        describe::status(self, state)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Bank>>> {
+        vec![Box::new(monitors::Conserved::default()), Box::new(monitors::Consistent::default())]
     }
 
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["resend=200ms"]).sizes(&[2, 3, 4])
+    }
+}
+
+impl Words for Bank {
     fn epoch_name(&self, epoch: u64) -> String {
         let (servers, number) = (u64::from(self.servers).max(1), epoch.saturating_sub(1));
         let initiator = NodeId::server((number % servers) as u16);
         Snapshot { number: (number / servers + 1) as u32, initiator }.to_string()
-    }
-
-    fn view(&self, state: &State, _: &bool) -> View {
-        describe::view(state)
-    }
-
-    fn pictures(&self, state: Option<&State>, _: &bool) -> Vec<Picture> {
-        describe::pictures(self, state)
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        Some(Kind::Cut)
-    }
-
-    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
-        cut::illustrate(run)
     }
 
     fn describe(&self, msg: &Packet<Body>) -> MsgView {
@@ -241,12 +235,26 @@ impl Protocol for Bank {
             Method::Naive => include_str!("naive_rules.txt"),
         })
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Bank>>> {
-        vec![Box::new(monitors::Conserved::default()), Box::new(monitors::Consistent::default())]
+impl Pictures for Bank {
+    fn status(&self, state: &State, _: &bool) -> Status {
+        describe::status(self, state)
     }
 
-    fn promises(&self) -> Promises {
-        Promises::default().option(&["resend=200ms"]).sizes(&[2, 3, 4])
+    fn view(&self, state: &State, _: &bool) -> View {
+        describe::view(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, _: &bool) -> Vec<Picture> {
+        describe::pictures(self, state)
+    }
+
+    fn illustration_kind(&self) -> Option<Kind> {
+        Some(Kind::Cut)
+    }
+
+    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
+        cut::illustrate(run)
     }
 }

@@ -16,7 +16,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -27,13 +27,13 @@ use self::causal::Vector;
 pub struct Chat {
     params: Params,
     servers: usize,
-    delivery: Delivery,
 }
 
-#[derive(Clone, Copy, Debug)]
-enum Delivery {
-    Arrival,
-    Causal,
+variants! {
+    pub enum Delivery {
+        Arrival,
+        Causal,
+    }
 }
 
 params! {
@@ -41,9 +41,8 @@ params! {
         pub think_min: Ns = Ns::ms(20)
             => "the shortest time that a friend thinks about a question, in ns of local time",
         pub think_max: Ns = Ns::ms(120) => "the longest such time, in ns",
-    }
-    choices {
-        delivery: ["arrival", "causal"] => "the order in which a phone shows lines: arrival, or causal",
+        pub delivery: Delivery = Delivery::Arrival
+            => "the order in which a phone shows lines: arrival, or causal",
     }
 }
 
@@ -101,53 +100,23 @@ impl Protocol for Chat {
     const TITLE: &'static str = "Chat";
     const SUMMARY: &'static str =
         "A group chat that shows why order matters: an answer can arrive before its question";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const CHOICES: &'static [(&'static str, &'static [&'static str])] = Params::CHOICES;
-    const OPS: &'static [&'static str] = &["lunch?", "it rains"];
-    const PLAIN_CLIENTS: bool = true;
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        ops: &["lunch?", "it rains"],
+        plain_clients: true,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Chat, String> {
         match params.think_min <= params.think_max && params.think_max <= Ns::s(3_600) {
-            true => Ok(Chat { params, servers: nodes.servers.into(), delivery: Delivery::Arrival }),
+            true => Ok(Chat { params, servers: nodes.servers.into() }),
             false => Err(format!(
                 "think_min is {} and think_max {}: the first is at most the second, and that at most an hour",
                 params.think_min, params.think_max
             )),
         }
-    }
-
-    fn choose(&mut self, _: &str, _: &str) -> Result<(), String> {
-        self.delivery = Delivery::Causal;
-        Ok(())
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(5), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(1_200);
-        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
-        scenario.workload.ops = vec![op("lunch?", 2), op("it rains", 1), op("are you there?", 1)];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut scenario = Scenario { until: Ns::s(1), ..Self::scenario(None) };
-        scenario.workload.ops.clear();
-        scenario.network.latency = Latency::Constant(Ns::ms(20));
-        let (a, c) = (NodeId::server(0), NodeId::server(2));
-        let latency = Some(Latency::Constant(Ns::ms(300)));
-        let slow = LinkSpec { latency, ..LinkSpec::usual(a, c) };
-        scenario.network.links.push(slow);
-        let op = "lunch?".to_owned();
-        scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op, node: Some(a) });
-
-        let mut causal = scenario.clone();
-        causal.params.insert("delivery".to_owned(), "causal".into());
-        vec![
-            ("An answer overtakes its question", scenario),
-            ("Causal delivery: hold back the answer", causal),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Chat>) {
@@ -178,30 +147,20 @@ impl Protocol for Chat {
         }
     }
 
-    fn status(&self, (): &(), _: &List<Line>) -> Status {
-        Status { role: "friend", weight: Weight::Thin, epoch: None }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Chat>>> {
+        vec![Box::new(QuestionFirst::default())]
     }
 
-    fn view(&self, (): &(), lines: &List<Line>) -> View {
-        let shown = screen(lines).map(|line| format!("{}: {}", line.which.0, line.text));
-        let view = shown.fold(View::default(), |view, line| view.durable("line", line));
-        match self.delivery {
-            Delivery::Arrival => view,
-            Delivery::Causal => causal::view(view, lines, self.servers),
+    fn promises(&self) -> Promises {
+        match self.params.delivery {
+            // An answer can overtake its question.
+            Delivery::Arrival => Promises::invariants(None),
+            Delivery::Causal => Promises::default().sizes(&[3, 4, 5]),
         }
     }
+}
 
-    fn pictures(&self, _: Option<&()>, lines: &List<Line>) -> Vec<Picture> {
-        if lines.is_empty() {
-            return Vec::new();
-        }
-
-        match self.delivery {
-            Delivery::Arrival => vec![Picture::set("screen", screen(lines).map(Line::item))],
-            Delivery::Causal => causal::pictures(lines, self.servers),
-        }
-    }
-
+impl Words for Chat {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, mut label, mut sentence) = match msg {
             Msg::Type(text) => ("typing", text.clone(), format!("Write “{text}”.")),
@@ -222,28 +181,70 @@ impl Protocol for Chat {
     fn describe_timer(&self, (asker, _): &LineId) -> String {
         format!("thinking about what {asker} asked")
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Chat>>> {
-        vec![Box::new(QuestionFirst::default())]
+impl Pictures for Chat {
+    fn status(&self, (): &(), _: &List<Line>) -> Status {
+        Status { role: "friend", weight: Weight::Thin, epoch: None }
     }
 
-    fn promises(&self) -> Promises {
-        match self.delivery {
-            // An answer can overtake its question.
-            Delivery::Arrival => Promises::invariants(None),
-            Delivery::Causal => Promises::default().sizes(&[3, 4, 5]),
+    fn view(&self, (): &(), lines: &List<Line>) -> View {
+        let shown = screen(lines).map(|line| format!("{}: {}", line.which.0, line.text));
+        let view = shown.fold(View::default(), |view, line| view.durable("line", line));
+        match self.params.delivery {
+            Delivery::Arrival => view,
+            Delivery::Causal => causal::view(view, lines, self.servers),
+        }
+    }
+
+    fn pictures(&self, _: Option<&()>, lines: &List<Line>) -> Vec<Picture> {
+        if lines.is_empty() {
+            return Vec::new();
+        }
+
+        match self.params.delivery {
+            Delivery::Arrival => vec![Picture::set("screen", screen(lines).map(Line::item))],
+            Delivery::Causal => causal::pictures(lines, self.servers),
         }
     }
 }
 
 impl Chat {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(5), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(1_200);
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+        scenario.workload.ops = vec![op("lunch?", 2), op("it rains", 1), op("are you there?", 1)];
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut scenario = Scenario { until: Ns::s(1), ..Self::scenario(None) };
+        scenario.workload.ops.clear();
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        let (a, c) = (NodeId::server(0), NodeId::server(2));
+        let latency = Some(Latency::Constant(Ns::ms(300)));
+        let slow = LinkSpec { latency, ..LinkSpec::usual(a, c) };
+        scenario.network.links.push(slow);
+        let op = "lunch?".to_owned();
+        scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op, node: Some(a) });
+
+        let mut causal = scenario.clone();
+        causal.params.insert("delivery".to_owned(), "causal".into());
+        vec![
+            ("An answer overtakes its question", scenario),
+            ("Causal delivery: hold back the answer", causal),
+        ]
+    }
+
     fn read(&self, line: &Line, ctx: &mut Ctx<'_, Chat>) {
         let me = ctx.me();
         if ctx.stable().iter().any(|stored| stored.which == line.which) {
             return ctx.note(|| format!("{me} ignores the duplicate line."));
         }
 
-        match self.delivery {
+        match self.params.delivery {
             Delivery::Arrival => {
                 self.show(line, ctx);
                 tell_of_reading(line, ctx);
@@ -266,7 +267,7 @@ impl Chat {
     fn write(&self, text: String, answers: Option<LineId>, ctx: &mut Ctx<'_, Chat>) {
         let me = ctx.me();
         let own = ctx.stable().iter().filter(|line| line.which.0 == me).count() as u32;
-        let vector = match self.delivery {
+        let vector = match self.params.delivery {
             Delivery::Arrival => None,
             Delivery::Causal => Some(causal::stamp(ctx)),
         };

@@ -26,7 +26,7 @@ use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight, call_words};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -91,28 +91,20 @@ impl Protocol for Itc {
     const TITLE: &'static str = "Interval tree clocks";
     const SUMMARY: &'static str =
         "A logical clock for processes that come and go: it tracks causality without a list of members";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] =
-        &["work", "tell", "fork", "retire", "tell A", "fork B", "fork C", "retire A"];
-    const BUTTONS: &'static [&'static str] = &["fork", "work", "tell"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("retire {}", "retire into {}")];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        ops: &["work", "tell", "fork", "retire", "tell A", "fork B", "fork C", "retire A"],
+        buttons: &["fork", "work", "tell"],
+        spoken: &[("retire {}", "retire into {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Itc, String> {
         if nodes.servers == 0 {
             return Err("the first process needs a server to live on".to_owned());
         }
         Ok(Itc { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
-        scenario.workload.mode = WorkloadMode::Open;
-        scenario.workload.start = Ns::ms(100);
-        scenario.workload.every = Ns::ms(120);
-        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
-        scenario.workload.ops = vec![op("work", 3), op("tell", 4), op("fork", 3), op("retire", 2)];
-        scenario
     }
 
     fn disk(&self, node: NodeId) -> Home {
@@ -167,16 +159,65 @@ impl Protocol for Itc {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Itc>>> {
+        vec![Box::<monitors::Agreement>::default(), Box::<monitors::OneOwner>::default()]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().sizes(&[3, 5])
+    }
+}
+
+impl Itc {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.workload.mode = WorkloadMode::Open;
+        scenario.workload.start = Ns::ms(100);
+        scenario.workload.every = Ns::ms(120);
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+        scenario.workload.ops = vec![op("work", 3), op("tell", 4), op("fork", 3), op("retire", 2)];
+        scenario
+    }
+}
+
+impl Words for Itc {
+    fn epoch_name(&self, _epoch: u64) -> String {
+        String::new() // The epoch only gives a living process its colour.
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Do { op, .. } => ("do", op.to_string(), format!("Please {}.", call_words::<Itc>(op))),
+            Msg::Answer { ret, .. } => {
+                let label = if matches!(ret, Ret::Stamp(_)) { "done".to_owned() } else { ret.to_string() };
+                ("answer", label, format!("The result: {ret}."))
+            }
+            Msg::Tell(knows) => {
+                let sentence = format!("Here is my anonymous stamp: {}.", knows.stamp);
+                ("tell", short("tell", &knows.stamp), sentence)
+            }
+            Msg::Give { knowledge, whole: false, .. } => (
+                "fork",
+                short("fork", knowledge.stamp.id()),
+                format!("I fork. This is your stamp: {}.", knowledge.stamp),
+            ),
+            Msg::Give { knowledge, whole: true, .. } => (
+                "retire",
+                short("retire", knowledge.stamp.id()),
+                format!("I retire. Join my stamp with yours: {}.", knowledge.stamp),
+            ),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+}
+
+impl Pictures for Itc {
     fn status(&self, state: &State, home: &Home) -> Status {
         match (state, &home.life) {
             (State::Client { .. }, _) => Status { role: "client", weight: Weight::Thin, epoch: None },
             (State::Server, None) => Status { role: "nobody", weight: Weight::Dashed, epoch: None },
             (State::Server, Some(_)) => Status { role: "alive", weight: Weight::Thick, epoch: Some(1) },
         }
-    }
-
-    fn epoch_name(&self, _epoch: u64) -> String {
-        String::new() // The epoch only gives a living process its colour.
     }
 
     fn view(&self, state: &State, home: &Home) -> View {
@@ -213,45 +254,14 @@ impl Protocol for Itc {
     fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
         Some(intervals::illustrate(run))
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Do { op, .. } => ("do", op.to_string(), format!("Please {}.", call_words::<Itc>(op))),
-            Msg::Answer { ret, .. } => {
-                let label = if matches!(ret, Ret::Stamp(_)) { "done".to_owned() } else { ret.to_string() };
-                ("answer", label, format!("The result: {ret}."))
-            }
-            Msg::Tell(knows) => {
-                let sentence = format!("Here is my anonymous stamp: {}.", knows.stamp);
-                ("tell", short("tell", &knows.stamp), sentence)
-            }
-            Msg::Give { knowledge, whole: false, .. } => (
-                "fork",
-                short("fork", knowledge.stamp.id()),
-                format!("I fork. This is your stamp: {}.", knowledge.stamp),
-            ),
-            Msg::Give { knowledge, whole: true, .. } => (
-                "retire",
-                short("retire", knowledge.stamp.id()),
-                format!("I retire. Join my stamp with yours: {}.", knowledge.stamp),
-            ),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
+impl Measures for Itc {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(match ret {
             Ret::Stamp(_) | Ret::Ended => call::Answer::value(ret),
             Ret::Refused(_) => CallStatus::Refused.into(),
         })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Itc>>> {
-        vec![Box::<monitors::Agreement>::default(), Box::<monitors::OneOwner>::default()]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default().sizes(&[3, 5])
     }
 }
 

@@ -18,7 +18,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::{LocalNs, Ns};
 
@@ -139,11 +139,14 @@ impl Protocol for Lease {
     type Ret = Ret;
     const NAME: &'static str = "lease";
     const TITLE: &'static str = "Leases";
-    const EPOCH: &'static str = "token";
     const SUMMARY: &'static str = "A lock that ends by itself, and a holder who does not notice";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["write"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        ops: &["write"],
+        epoch: "token",
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Lease, String> {
         if params.lease < Ns::ms(1) || params.lease.max(params.prepare) > Ns::s(3_600) {
@@ -153,19 +156,6 @@ impl Protocol for Lease {
             return Err("there must be a lock service, A, and a storage, B".to_owned());
         }
         Ok(Lease { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.names = [(LOCK_SERVICE, "locks".to_owned()), (STORAGE, "storage".to_owned())].into();
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(400);
-        scenario.workload.ops = vec![WeightedOp { op: "write".to_owned(), weight: 1 }];
-        // The first holder pauses while it prepares a write, until its lease is long over.
-        let node = NodeId::client(0);
-        scenario.push(Ns::ms(80), Action::Pause { node, vm: false });
-        scenario.push(Ns::ms(1_500), Action::Resume { node });
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Lease>) -> State {
@@ -208,6 +198,75 @@ impl Protocol for Lease {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Lease>>> {
+        vec![Box::new(OneHolder::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // Without fencing, a holder's write must reach the storage before the lease ends.
+        let in_time =
+            Hazards::of(&[Hazard::Loss, Hazard::Partition, Hazard::Crash, Hazard::ClientCrash, Hazard::Skew]);
+        Promises::invariants(if self.params.fencing { Hazards::ASYNCHRONOUS } else { in_time })
+            .option(&["fencing=true"])
+    }
+}
+
+impl Words for Lease {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence, token) = match *msg {
+            Msg::Acquire(..) => ("acquire", "lock?".to_owned(), "I want the lock.".to_owned(), None),
+            Msg::Granted(_, token, _) => {
+                let span = self.params.lease;
+                (
+                    "granted",
+                    format!("yours, {token}"),
+                    format!("You have it for {span}, with token {token}."),
+                    Some(token),
+                )
+            }
+            Msg::Held(_) => ("held", "held".to_owned(), "Somebody else has the lock.".to_owned(), None),
+            Msg::Release(token) => (
+                "release",
+                "release".to_owned(),
+                format!("I release the lock with token {token}."),
+                Some(token),
+            ),
+            Msg::Write(token) => {
+                ("write", format!("write, {token}"), format!("Write this; my token is {token}."), Some(token))
+            }
+            Msg::Written(token) => ("written", "ok".to_owned(), "It is written.".to_owned(), Some(token)),
+            Msg::Refused(token) => (
+                "refused",
+                "too late".to_owned(),
+                format!("I have seen a greater token than {token}."),
+                Some(token),
+            ),
+        };
+        MsgView { kind, label, sentence, epoch: token.map(u64::from), routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::End => "end of the lease",
+            Timer::Ask => "ask again",
+            Timer::Prepared => "write prepared",
+        }
+        .to_owned()
+    }
+
+    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
+        match timer {
+            Timer::Ask => Some(Awaited::Answers),
+            Timer::End | Timer::Prepared => None,
+        }
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Some(include_str!("rules.txt"))
+    }
+}
+
+impl Pictures for Lease {
     fn status(&self, state: &State, _: &u32) -> Status {
         match state {
             State::LockService(_) => Status { role: "lock service", weight: Weight::Thin, epoch: None },
@@ -273,64 +332,9 @@ impl Protocol for Lease {
         let has_clock = matches!(state, Some(State::LockService(_) | State::Client(_)));
         coloured.chain(has_clock.then(|| Picture::new("clock", Form::Clock))).collect()
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence, token) = match *msg {
-            Msg::Acquire(..) => ("acquire", "lock?".to_owned(), "I want the lock.".to_owned(), None),
-            Msg::Granted(_, token, _) => {
-                let span = self.params.lease;
-                (
-                    "granted",
-                    format!("yours, {token}"),
-                    format!("You have it for {span}, with token {token}."),
-                    Some(token),
-                )
-            }
-            Msg::Held(_) => ("held", "held".to_owned(), "Somebody else has the lock.".to_owned(), None),
-            Msg::Release(token) => (
-                "release",
-                "release".to_owned(),
-                format!("I release the lock with token {token}."),
-                Some(token),
-            ),
-            Msg::Write(token) => {
-                ("write", format!("write, {token}"), format!("Write this; my token is {token}."), Some(token))
-            }
-            Msg::Written(token) => ("written", "ok".to_owned(), "It is written.".to_owned(), Some(token)),
-            Msg::Refused(token) => (
-                "refused",
-                "too late".to_owned(),
-                format!("I have seen a greater token than {token}."),
-                Some(token),
-            ),
-        };
-        MsgView { kind, label, sentence, epoch: token.map(u64::from), routine: false }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::End => "end of the lease",
-            Timer::Ask => "ask again",
-            Timer::Prepared => "write prepared",
-        }
-        .to_owned()
-    }
-
-    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
-        match timer {
-            Timer::Ask => Some(Awaited::Answers),
-            Timer::End | Timer::Prepared => None,
-        }
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        Some(include_str!("rules.txt"))
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Lease>>> {
-        vec![Box::new(OneHolder::default())]
-    }
-
+impl Measures for Lease {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(if matches!(ret, Ret::Refused(_)) {
             CallStatus::Refused.into()
@@ -338,17 +342,22 @@ impl Protocol for Lease {
             call::Answer::value(ret)
         })
     }
-
-    fn promises(&self) -> Promises {
-        // Without fencing, a holder's write must reach the storage before the lease ends.
-        let in_time =
-            Hazards::of(&[Hazard::Loss, Hazard::Partition, Hazard::Crash, Hazard::ClientCrash, Hazard::Skew]);
-        Promises::invariants(if self.params.fencing { Hazards::ASYNCHRONOUS } else { in_time })
-            .option(&["fencing=true"])
-    }
 }
 
 impl Lease {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
+        scenario.names = [(LOCK_SERVICE, "locks".to_owned()), (STORAGE, "storage".to_owned())].into();
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(400);
+        scenario.workload.ops = vec![WeightedOp { op: "write".to_owned(), weight: 1 }];
+        // The first holder pauses while it prepares a write, until its lease is long over.
+        let node = NodeId::client(0);
+        scenario.push(Ns::ms(80), Action::Pause { node, vm: false });
+        scenario.push(Ns::ms(1_500), Action::Resume { node });
+        scenario
+    }
+
     fn on_lock(
         &self,
         holder: &mut Option<Option<NodeId>>,

@@ -33,7 +33,7 @@ use lightcone_sim::ids::{MsgId, NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
@@ -58,15 +58,20 @@ pub struct Mutex {
     algorithm: &'static dyn Algorithm,
 }
 
+variants! {
+    pub enum AlgorithmName {
+        Lamport,
+        RicartAgrawala,
+    }
+}
+
 params! {
     pub struct Params {
         pub variant: Variant = Variant::Correct => "correct, or broken: no-acknowledgement, no-fifo",
         pub hold: Ns = Ns::ms(80) => "how long a process stays inside, in ns of local time",
         pub resend: Ns = Ns::ZERO
             => "time until an unacknowledged message is sent again, in ns of local time; 0: never",
-    }
-    choices {
-        algorithm: ["lamport", "ricart-agrawala"]
+        pub algorithm: AlgorithmName = AlgorithmName::Lamport
             => "lamport, or ricart-agrawala, which defers replies and needs no release",
     }
 }
@@ -90,6 +95,15 @@ pub enum State {
 }
 
 impl Mutex {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 2;
+        scenario.workload.start = Ns::ms(100);
+        scenario.workload.every = Ns::ms(200);
+        scenario.workload.ops = vec![WeightedOp { op: "enter".to_owned(), weight: 1 }];
+        scenario
+    }
+
     pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.servers).map(NodeId::server)
     }
@@ -131,15 +145,18 @@ impl Protocol for Mutex {
 
     const NAME: &'static str = "mutex";
     const TITLE: &'static str = "Mutual exclusion by logical clocks";
-    const EPOCH: &'static str = "request";
     const SUMMARY: &'static str =
         "Processes share a lock without a coordinator, and take turns by their Lamport timestamps";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const CHOICES: &'static [(&'static str, &'static [&'static str])] = Params::CHOICES;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["enter"];
+    const INFO: Info = Info {
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: examples,
+        opens_with: &["tidy"],
+        ops: &["enter"],
+        epoch: "request",
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Mutex, String> {
         if params.hold < Ns::us(1) {
@@ -148,30 +165,12 @@ impl Protocol for Mutex {
         if params.resend > Ns::ZERO && params.resend < Ns::ms(1) {
             return Err(format!("resend is {}: at least 1 ms (1000000), or 0 for never", params.resend));
         }
-        Ok(Mutex { params, servers: nodes.servers, algorithm: &Lamport })
-    }
-
-    fn choose(&mut self, _: &str, _: &str) -> Result<(), String> {
-        if self.params.variant != Variant::Correct {
-            return Err(
-                "the variants leave out rules of `lamport`: `ricart-agrawala` has only `correct`".to_owned()
-            );
-        }
-        self.algorithm = &RicartAgrawala;
-        Ok(())
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 2;
-        scenario.workload.start = Ns::ms(100);
-        scenario.workload.every = Ns::ms(200);
-        scenario.workload.ops = vec![WeightedOp { op: "enter".to_owned(), weight: 1 }];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        examples()
+        let algorithm: &dyn Algorithm = match params.algorithm {
+            AlgorithmName::Lamport => &Lamport,
+            AlgorithmName::RicartAgrawala if params.variant == Variant::Correct => &RicartAgrawala,
+            AlgorithmName::RicartAgrawala => return Err("the variants leave out rules of `lamport`: `ricart-agrawala` has only `correct`".to_owned()),
+        };
+        Ok(Mutex { params, servers: nodes.servers, algorithm })
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Mutex>) -> State {
@@ -208,23 +207,20 @@ impl Protocol for Mutex {
         }
     }
 
-    fn status(&self, state: &State, _: &bool) -> Status {
-        describe::status(self, state)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Mutex>>> {
+        vec![Box::new(monitors::MutualExclusion::default()), Box::new(monitors::Order::default())]
     }
 
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["resend=200ms"]).sizes(&[2, 3, 4])
+    }
+}
+
+impl Words for Mutex {
     fn epoch_name(&self, epoch: u64) -> String {
         let (servers, number) = (u64::from(self.servers).max(1), epoch.saturating_sub(1));
         let process = NodeId::server((number % servers) as u16);
         Request { time: number / servers + 1, process }.to_string()
-    }
-
-    fn view(&self, state: &State, _: &bool) -> View {
-        describe::view(self, state)
-    }
-
-    fn pictures(&self, state: Option<&State>, _: &bool) -> Vec<Picture> {
-        let Some(State::Process(process)) = state else { return Vec::new() };
-        self.algorithm.pictures(process)
     }
 
     fn describe(&self, msg: &Packet<Body>) -> MsgView {
@@ -245,13 +241,20 @@ impl Protocol for Mutex {
     fn pseudocode(&self) -> Option<&str> {
         Some(self.algorithm.pseudocode())
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Mutex>>> {
-        vec![Box::new(monitors::MutualExclusion::default()), Box::new(monitors::Order::default())]
+impl Pictures for Mutex {
+    fn status(&self, state: &State, _: &bool) -> Status {
+        describe::status(self, state)
     }
 
-    fn promises(&self) -> Promises {
-        Promises::default().option(&["resend=200ms"]).sizes(&[2, 3, 4])
+    fn view(&self, state: &State, _: &bool) -> View {
+        describe::view(self, state)
+    }
+
+    fn pictures(&self, state: Option<&State>, _: &bool) -> Vec<Picture> {
+        let Some(State::Process(process)) = state else { return Vec::new() };
+        self.algorithm.pictures(process)
     }
 }
 

@@ -28,7 +28,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -92,12 +92,15 @@ impl Protocol for Versions {
     const TITLE: &'static str = "Versions and siblings";
     const SUMMARY: &'static str =
         "A replicated store keeps concurrent writes as siblings, and finds them with version vectors";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("blind {} {}", "write {}={} blindly"), ("update {} {}", "update {} to {}"), ("get {}", "read {}")];
-    const OPS: &'static [&'static str] = &["get x", "put x a", "update x b", "blind x c", "update y d"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["get x", "put x a", "update x b", "blind x c", "update y d"],
+        spoken: &[("blind {} {}", "write {}={} blindly"), ("update {} {}", "update {} to {}"), ("get {}", "read {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Versions, String> {
         if nodes.servers == 0 {
@@ -117,30 +120,6 @@ impl Protocol for Versions {
             return Err("`exchange` is 0 (never) or at least a millisecond".to_owned());
         }
         Ok(Versions { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 3;
-        scenario.workload.start = Ns::ms(100);
-        scenario.workload.every = Ns::ms(90);
-        scenario.workload.ops = vec![WeightedOp { op: "update x {c}.{n}".to_owned(), weight: 1 }];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let explosion = |clock: &str| {
-            let mut scenario = Scenario { until: Ns::s(4), ..Versions::scenario(Some(1)) };
-            scenario.params.insert("clock".to_owned(), clock.into());
-            scenario.workload.clients = 8;
-            scenario.workload.every = Ns::ms(50);
-            scenario
-        };
-        vec![
-            ("One vector for all values: sibling explosion", explosion("vnode-vv")),
-            ("The same with dotted version vectors", explosion("dvv")),
-            ("Servers count for their clients: lost updates", explosion("server-vv")),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Versions>) -> State {
@@ -174,21 +153,45 @@ impl Protocol for Versions {
         }
     }
 
-    fn status(&self, state: &State, disk: &Disk) -> Status {
-        describe::status(state, disk)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Versions>>> {
+        vec![Box::<monitors::NoLostUpdate>::default(), Box::<monitors::NoFalseConflict>::default()]
     }
 
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["exchange=200ms"])
+    }
+}
+
+impl Versions {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 3;
+        scenario.workload.start = Ns::ms(100);
+        scenario.workload.every = Ns::ms(90);
+        scenario.workload.ops = vec![WeightedOp { op: "update x {c}.{n}".to_owned(), weight: 1 }];
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let explosion = |clock: &str| {
+            let mut scenario = Scenario { until: Ns::s(4), ..Versions::scenario(Some(1)) };
+            scenario.params.insert("clock".to_owned(), clock.into());
+            scenario.workload.clients = 8;
+            scenario.workload.every = Ns::ms(50);
+            scenario
+        };
+        vec![
+            ("One vector for all values: sibling explosion", explosion("vnode-vv")),
+            ("The same with dotted version vectors", explosion("dvv")),
+            ("Servers count for their clients: lost updates", explosion("server-vv")),
+        ]
+    }
+}
+
+impl Words for Versions {
     fn epoch_name(&self, epoch: u64) -> String {
         // The epoch is the number of siblings. A single value gets no label.
         if epoch == 1 { String::new() } else { format!("({epoch} values)") }
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        describe::pictures(state, disk)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -201,7 +204,23 @@ impl Protocol for Versions {
             Timer::Exchange => "exchange with another server".to_owned(),
         }
     }
+}
 
+impl Pictures for Versions {
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        describe::status(state, disk)
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
+    }
+}
+
+impl Measures for Versions {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(match ret {
             Ret::Ok => CallStatus::Ok.into(),
@@ -211,13 +230,5 @@ impl Protocol for Versions {
             }
             Ret::NoAnswer => CallStatus::Unknown.into(),
         })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Versions>>> {
-        vec![Box::<monitors::NoLostUpdate>::default(), Box::<monitors::NoFalseConflict>::default()]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default().option(&["exchange=200ms"])
     }
 }

@@ -33,7 +33,7 @@ use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -50,6 +50,13 @@ pub struct Bully {
     algorithm: &'static dyn Algorithm,
 }
 
+variants! {
+    pub enum AlgorithmName {
+        GarciaMolina,
+        Textbook,
+    }
+}
+
 params! {
     pub struct Params {
         pub answer_within: Ns = Ns::ms(40) => "T: a node that has not answered by then is down, in ns",
@@ -58,9 +65,7 @@ params! {
             => "how long a node waits for a silent coordinator before it calls it, in ns",
         pub variant: Variant = Variant::Correct
             => "the rule that is left out: correct (none), follow-anybody, no-halt",
-    }
-    choices {
-        algorithm: ["garcia-molina", "textbook"]
+        pub algorithm: AlgorithmName = AlgorithmName::GarciaMolina
             => "garcia-molina, or textbook, with the messages Election, OK and Coordinator",
     }
 }
@@ -185,6 +190,30 @@ fn names(nodes: &Set<NodeId>) -> String {
 }
 
 impl Bully {
+    /// Four nodes that start together. The coordinator crashes after a second, and comes back after another.
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(4);
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, servers) };
+        // A round trip takes at most 30 ms, which is within T.
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(15) };
+        scenario.workload.clients = 0;
+        let highest = NodeId::server(servers.saturating_sub(1));
+        scenario.push(Ns::s(1), Action::Crash { node: highest });
+        scenario.push(Ns::s(2), Action::Recover { node: highest });
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        // E crashes. Its last heartbeat to B is lost, so B misses it first.
+        let mut scenario = Scenario { until: Ns::ms(700), script: Vec::new(), ..Self::scenario(Some(5)) };
+        scenario.params.insert("algorithm".to_owned(), "textbook".into());
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        let highest = NodeId::server(4);
+        scenario.push(Ns::ms(205), Action::Drop { message: MsgId::new(highest, 2) });
+        scenario.push(Ns::ms(300), Action::Crash { node: highest });
+        vec![("The textbook's bully: Election, OK, Coordinator", scenario)]
+    }
+
     fn on_client(&self, calls: &mut Calls<Who>, event: Event<'_, Bully>, ctx: &mut Ctx<'_, Bully>) {
         let pending_id = calls.current().map(|call| call.id);
         match event {
@@ -210,16 +239,24 @@ impl Protocol for Bully {
     type Ret = Coordinator;
     const NAME: &'static str = "bully";
     const TITLE: &'static str = "Bully election";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Elects the highest node that is up as the coordinator, and is safe only if messages arrive in time";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const CHOICES: &'static [(&'static str, &'static [&'static str])] = Params::CHOICES;
-    const OPS: &'static [&'static str] = &["who"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        ops: &["who"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Bully, String> {
+        let algorithm: &dyn Algorithm = match params.algorithm {
+            AlgorithmName::GarciaMolina => &GarciaMolina,
+            AlgorithmName::Textbook if params.variant == Variant::Correct => &Textbook,
+            AlgorithmName::Textbook => return Err("the variants leave out rules of `garcia-molina`: `textbook` has only `correct`".to_owned()),
+        };
         let spans = [
             ("answer_within", params.answer_within),
             ("check_every", params.check_every),
@@ -228,42 +265,8 @@ impl Protocol for Bully {
         match spans.iter().find(|(_, span)| *span == Ns::ZERO) {
             _ if nodes.servers == 0 => Err("there must be a server to elect".to_owned()),
             Some((name, _)) => Err(format!("`{name}` must be more than 0")),
-            None => Ok(Bully { params, servers: nodes.servers, algorithm: &GarciaMolina }),
+            None => Ok(Bully { params, servers: nodes.servers, algorithm }),
         }
-    }
-
-    fn choose(&mut self, _: &str, _: &str) -> Result<(), String> {
-        if self.params.variant != Variant::Correct {
-            return Err(
-                "the variants leave out rules of `garcia-molina`: `textbook` has only `correct`".to_owned()
-            );
-        }
-        self.algorithm = &Textbook;
-        Ok(())
-    }
-
-    /// Four nodes that start together. The coordinator crashes after a second, and comes back after another.
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let servers = nodes.unwrap_or(4);
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, servers) };
-        // A round trip takes at most 30 ms, which is within T.
-        scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(15) };
-        scenario.workload.clients = 0;
-        let highest = NodeId::server(servers.saturating_sub(1));
-        scenario.push(Ns::s(1), Action::Crash { node: highest });
-        scenario.push(Ns::s(2), Action::Recover { node: highest });
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        // E crashes. Its last heartbeat to B is lost, so B misses it first.
-        let mut scenario = Scenario { until: Ns::ms(700), script: Vec::new(), ..Self::scenario(Some(5)) };
-        scenario.params.insert("algorithm".to_owned(), "textbook".into());
-        scenario.network.latency = Latency::Constant(Ns::ms(10));
-        let highest = NodeId::server(4);
-        scenario.push(Ns::ms(205), Action::Drop { message: MsgId::new(highest, 2) });
-        scenario.push(Ns::ms(300), Action::Crash { node: highest });
-        vec![("The textbook's bully: Election, OK, Coordinator", scenario)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Bully>) -> State {
@@ -284,6 +287,44 @@ impl Protocol for Bully {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Bully>>> {
+        self.algorithm.monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // A node that does not answer within T is presumed down, so the one-way latency must be at most T / 2.
+        let latency = Ns(self.params.answer_within.0 / 2);
+        Promises::invariants(self.algorithm.tolerates()).latency(latency).sizes(&[3, 4, 5])
+    }
+}
+
+impl Words for Bully {
+    /// Empty, because the epoch only serves to give nodes their coordinator's colour.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        self.algorithm.describe(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        self.algorithm.describe_timer(*timer).to_owned()
+    }
+
+    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
+        match timer {
+            Timer::NoAnswer | Timer::Timeout => Some(Awaited::Message),
+            Timer::Recovery | Timer::Check => None,
+        }
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Some(self.algorithm.pseudocode())
+    }
+}
+
+impl Pictures for Bully {
     fn status(&self, state: &State, vector: &StateVector) -> Status {
         let State::Server(server) = state else {
             return Status { role: "client", weight: Weight::Thin, epoch: None };
@@ -306,11 +347,6 @@ impl Protocol for Bully {
         Status { role, weight, epoch: coordinator.map(colour) }
     }
 
-    /// Empty, because the epoch only serves to give nodes their coordinator's colour.
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
     fn view(&self, state: &State, vector: &StateVector) -> View {
         match state {
             State::Client(calls) => View::default().field("waiting", calls.waiting()),
@@ -323,35 +359,6 @@ impl Protocol for Bully {
         Vec::from_iter(
             coordinator.map(|node| Picture::value("coordinator", Item::new(node)).of_epoch(colour(node))),
         )
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        self.algorithm.describe(msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        self.algorithm.describe_timer(*timer).to_owned()
-    }
-
-    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
-        match timer {
-            Timer::NoAnswer | Timer::Timeout => Some(Awaited::Message),
-            Timer::Recovery | Timer::Check => None,
-        }
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        Some(self.algorithm.pseudocode())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Bully>>> {
-        self.algorithm.monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // A node that does not answer within T is presumed down, so the one-way latency must be at most T / 2.
-        let latency = Ns(self.params.answer_within.0 / 2);
-        Promises::invariants(self.algorithm.tolerates()).latency(latency).sizes(&[3, 4, 5])
     }
 }
 

@@ -67,7 +67,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -249,6 +249,10 @@ pub enum State {
 }
 
 impl Chain {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes)
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -269,13 +273,17 @@ impl Protocol for Chain {
 
     const NAME: &'static str = "chain";
     const TITLE: &'static str = "Chain replication";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Keeps copies consistent without a vote: writes go down a chain of servers, and its tail answers reads";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put x 2", "get x"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Chain, String> {
         if nodes.servers < 2 {
@@ -289,14 +297,6 @@ impl Protocol for Chain {
             ));
         }
         Ok(Chain { params, servers: nodes.servers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn disk(&self, node: NodeId) -> Stable {
@@ -332,22 +332,28 @@ impl Protocol for Chain {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(state, stable)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Chain>>> {
+        let mut all = monitors();
+        all.push(Box::new(NoStaleRead::default()));
+        all
     }
 
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
+    fn promises(&self) -> Promises {
+        // Without leases, servers must be fail-stop. With leases, clock drift must be bounded.
+        let under = match self.params.lease {
+            Ns::ZERO => hunted::FAIL_STOP,
+            lease => hunted::with_lease(lease),
+        };
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(under)
+            .sizes(&[3, 4, 5])
+            .option(&["reads=any"])
+            .workload(hunted::REGISTERS)
     }
+}
 
-    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        (!matches!(state, Some(State::Master))).then(|| describe::log(stable, before, count))
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(self, state, stable)
-    }
-
+impl Words for Chain {
     fn describe(&self, msg: &Msg) -> MsgView {
         describe::message(msg)
     }
@@ -371,29 +377,29 @@ impl Protocol for Chain {
     fn pseudocode(&self) -> Option<&str> {
         Some(include_str!("rules.txt"))
     }
+}
 
+impl Pictures for Chain {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        (!matches!(state, Some(State::Master))).then(|| describe::log(stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
+    }
+}
+
+impl Measures for Chain {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Chain>>> {
-        let mut all = monitors();
-        all.push(Box::new(NoStaleRead::default()));
-        all
-    }
-
-    fn promises(&self) -> Promises {
-        // Without leases, servers must be fail-stop. With leases, clock drift must be bounded.
-        let under = match self.params.lease {
-            Ns::ZERO => hunted::FAIL_STOP,
-            lease => hunted::with_lease(lease),
-        };
-        Promises::invariants(under)
-            .model("linearizable", under)
-            .service(under)
-            .sizes(&[3, 4, 5])
-            .option(&["reads=any"])
-            .workload(hunted::REGISTERS)
     }
 }
 

@@ -56,7 +56,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -151,6 +151,10 @@ struct Step<'a, 'c> {
 }
 
 impl Commit {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes)
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -266,14 +270,18 @@ impl Protocol for Commit {
 
     const NAME: &'static str = "commit";
     const TITLE: &'static str = "Paxos Commit";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Commits a transaction on all servers or on none, and does not block when its leader crashes";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["run", "run no=B"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["run", "run no=B"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Commit, String> {
         for (name, span) in [("timeout", params.timeout), ("client_timeout", params.client_timeout)] {
@@ -283,14 +291,6 @@ impl Protocol for Commit {
         }
         let [managers, acceptors, leaders] = Self::roles(&params, nodes.servers)?;
         Ok(Commit { params, managers, acceptors, leaders })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Commit>) -> State {
@@ -320,20 +320,24 @@ impl Protocol for Commit {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(state, stable)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Commit>>> {
+        vec![Box::<monitors::Atomicity>::default(), Box::<monitors::Unanimity>::default()]
     }
 
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 5])
+            .option(&["faster=true"])
+            .option(&["faults=0", "faults=2"])
+            .option(&["client_timeout=300ms"])
+            .workload(hunted::COMMITS)
+    }
+}
+
+impl Words for Commit {
     fn epoch_name(&self, epoch: u64) -> String {
         Txn::of_number(epoch).to_string()
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
-    }
-
-    fn pictures(&self, _: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -351,25 +355,27 @@ impl Protocol for Commit {
     fn awaited(&self, _: &Timer) -> Option<Awaited> {
         Some(Awaited::Message)
     }
+}
 
+impl Pictures for Commit {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn pictures(&self, _: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(stable)
+    }
+}
+
+impl Measures for Commit {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(match ret.decision {
             Decision::Commit => call::Answer::value(ret),
             Decision::Abort => CallStatus::Aborted.into(),
         })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Commit>>> {
-        vec![Box::<monitors::Atomicity>::default(), Box::<monitors::Unanimity>::default()]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[3, 5])
-            .option(&["faster=true"])
-            .option(&["faults=0", "faults=2"])
-            .option(&["client_timeout=300ms"])
-            .workload(hunted::COMMITS)
     }
 }

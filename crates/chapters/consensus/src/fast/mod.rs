@@ -53,7 +53,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -124,6 +124,10 @@ pub enum State {
 }
 
 impl Fast {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(4))
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -161,16 +165,20 @@ impl Protocol for Fast {
 
     const NAME: &'static str = "fast_paxos";
     const TITLE: &'static str = "Fast Paxos";
-    const EPOCH: &'static str = "round";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Chooses one value in two message delays, by bypassing the leader, unless two proposals collide";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const LEGEND: Legend = describe::LEGEND;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["propose tea", "propose coffee"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["propose tea", "propose coffee"],
+        epoch: "round",
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Fast, String> {
         if nodes.servers == 0 {
@@ -183,14 +191,6 @@ impl Protocol for Fast {
         }
         let quorums = Self::quorums(&params, usize::from(nodes.servers))?;
         Ok(Fast { params, quorums })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(4))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Fast>) -> State {
@@ -217,20 +217,27 @@ impl Protocol for Fast {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(self, state, stable)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Fast>>> {
+        let mut monitors = lightcone_sim::explored::monitors();
+        monitors.push(Box::<monitors::Validity>::default());
+        monitors
     }
 
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .quorum(self.quorums.classic as u16, self.quorums.acceptors as u16)
+            .sizes(&[3, 4, 5, 6])
+            .option(&["recovery=uncoordinated", "recovery=uncoordinated", "fast=false"])
+            .workload(hunted::PROPOSALS)
+    }
+}
+
+impl Words for Fast {
     fn epoch_name(&self, epoch: u64) -> String {
         self.quorums.round(epoch).to_string()
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(self, state, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -251,26 +258,25 @@ impl Protocol for Fast {
             Timer::Retry => Some(Awaited::Answers),
         }
     }
+}
 
+impl Pictures for Fast {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
+    }
+}
+
+impl Measures for Fast {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Fast>>> {
-        let mut monitors = lightcone_sim::explored::monitors();
-        monitors.push(Box::<monitors::Validity>::default());
-        monitors
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .model("linearizable", Hazards::ASYNCHRONOUS)
-            .service(Hazards::ASYNCHRONOUS)
-            .service_during_faults(Hazards::ASYNCHRONOUS)
-            .quorum(self.quorums.classic as u16, self.quorums.acceptors as u16)
-            .sizes(&[3, 4, 5, 6])
-            .option(&["recovery=uncoordinated", "recovery=uncoordinated", "fast=false"])
-            .workload(hunted::PROPOSALS)
     }
 }
 

@@ -43,7 +43,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -90,6 +90,10 @@ pub enum State {
 }
 
 impl Generalized {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(4))
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -117,15 +121,19 @@ impl Protocol for Generalized {
 
     const NAME: &'static str = "generalized_paxos";
     const TITLE: &'static str = "Generalized Paxos";
-    const EPOCH: &'static str = "ballot";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Replicates a store in two message delays, by ordering only the commands that touch the same key";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "put y 2", "get x", "append x 2"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put y 2", "get x", "append x 2"],
+        epoch: "ballot",
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Generalized, String> {
         if nodes.servers == 0 {
@@ -143,14 +151,6 @@ impl Protocol for Generalized {
         let less = usize::from(params.variant == Variant::QuorumTooSmall);
         let fast = (fast_quorum(acceptors, classic) - less).max(1);
         Ok(Generalized { params, quorums: Quorums { acceptors, classic, fast } })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(4))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Generalized>) -> State {
@@ -176,36 +176,6 @@ impl Protocol for Generalized {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(self, state, stable)
-    }
-
-    fn epoch_name(&self, epoch: u64) -> String {
-        let (acceptors, number) = (self.quorums.acceptors.max(1) as u64, epoch.saturating_sub(1));
-        let proposer = NodeId::server((number % acceptors) as u16);
-        Ballot { round: (number / acceptors) as u32 + 1, proposer }.to_string()
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
-    }
-
-    fn pictures(&self, _: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(self, stable)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(self, msg)
-    }
-
-    fn describe_timer(&self, _: &Timer) -> String {
-        "client timeout".to_owned()
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(ret.into())
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Generalized>>> {
         vec![Box::<monitors::Consistency>::default()]
     }
@@ -219,5 +189,41 @@ impl Protocol for Generalized {
             .sizes(&[3, 4, 5])
             .option(&["commute=false"])
             .workload(hunted::STORE)
+    }
+}
+
+impl Words for Generalized {
+    fn epoch_name(&self, epoch: u64) -> String {
+        let (acceptors, number) = (self.quorums.acceptors.max(1) as u64, epoch.saturating_sub(1));
+        let proposer = NodeId::server((number % acceptors) as u16);
+        Ballot { round: (number / acceptors) as u32 + 1, proposer }.to_string()
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self, msg)
+    }
+
+    fn describe_timer(&self, _: &Timer) -> String {
+        "client timeout".to_owned()
+    }
+}
+
+impl Pictures for Generalized {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn pictures(&self, _: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, stable)
+    }
+}
+
+impl Measures for Generalized {
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(ret.into())
     }
 }

@@ -72,7 +72,7 @@ use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -143,6 +143,10 @@ pub enum State {
 }
 
 impl Multi {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(5))
+    }
+
     /// Creates a group on a subset of the servers, for embedding in a larger protocol.
     pub fn among(params: Params, members: Range<u16>) -> Result<Multi, String> {
         let multi = Multi { params, servers: members.len(), first: members.start };
@@ -287,26 +291,22 @@ impl Protocol for Multi {
 
     const NAME: &'static str = "multi_paxos";
     const TITLE: &'static str = "Multi-Paxos";
-    const EPOCH: &'static str = "ballot";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Agrees on a log: a leader prepares once for all slots, and a quorum then chooses each command in one round trip";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const LEGEND: Legend = describe::LEGEND;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "get x", "append x 2", "cas x 1 2"],
+        epoch: "ballot",
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Multi, String> {
         Multi::among(params, 0..nodes.servers)
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(5))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Multi>) -> State {
@@ -338,32 +338,37 @@ impl Protocol for Multi {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(self, state, stable)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Multi>>> {
+        vec![
+            Box::new(OneCommandASlot::<Multi>::new(|_, disk| Some(&disk.chosen))),
+            Box::<monitors::PromisesKept>::default(),
+        ]
     }
 
+    fn promises(&self) -> Promises {
+        let under = hunted::with_lease(self.params.lease);
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(under)
+            .service_during_faults((self.params.grid == 0).then_some(under))
+            .quorum(self.prepare_quorum().max(self.accept_quorum()) as u16, self.servers as u16)
+            .sizes(&[3, 4, 5, 5])
+            .option(&[
+                "prepare_quorum=4 accept_quorum=2",
+                "prepare_quorum=3 accept_quorum=1",
+                "prepare_quorum=2 accept_quorum=2",
+                "grid=2",
+            ])
+            .option(&["lease=140ms"])
+            .option(&["client_timeout=100ms"])
+            // Like `hunted::STORE`, with values that do not look like ballots.
+            .workload(&["put x v{c}_{n}", "append x v{c}_{n}", "get x", "get x", "put y v{c}_{n}", "get y"])
+    }
+}
+
+impl Words for Multi {
     fn epoch_name(&self, epoch: u64) -> String {
         self.ballot(epoch).to_string()
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
-    }
-
-    fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        Some(describe::log(stable, before, count))
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(self, state, stable)
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        Some(Kind::Grid)
-    }
-
-    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
-        Some(grid::illustrate(self, run))
     }
 
     fn pseudocode(&self) -> Option<&str> {
@@ -390,35 +395,36 @@ impl Protocol for Multi {
             Timer::Heartbeat => None,
         }
     }
+}
 
+impl Pictures for Multi {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(describe::log(stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
+    }
+
+    fn illustration_kind(&self) -> Option<Kind> {
+        Some(Kind::Grid)
+    }
+
+    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
+        Some(grid::illustrate(self, run))
+    }
+}
+
+impl Measures for Multi {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Multi>>> {
-        vec![
-            Box::new(OneCommandASlot::<Multi>::new(|_, disk| Some(&disk.chosen))),
-            Box::<monitors::PromisesKept>::default(),
-        ]
-    }
-
-    fn promises(&self) -> Promises {
-        let under = hunted::with_lease(self.params.lease);
-        Promises::invariants(under)
-            .model("linearizable", under)
-            .service(under)
-            .service_during_faults((self.params.grid == 0).then_some(under))
-            .quorum(self.prepare_quorum().max(self.accept_quorum()) as u16, self.servers as u16)
-            .sizes(&[3, 4, 5, 5])
-            .option(&[
-                "prepare_quorum=4 accept_quorum=2",
-                "prepare_quorum=3 accept_quorum=1",
-                "prepare_quorum=2 accept_quorum=2",
-                "grid=2",
-            ])
-            .option(&["lease=140ms"])
-            .option(&["client_timeout=100ms"])
-            // Like `hunted::STORE`, with values that do not look like ballots.
-            .workload(&["put x v{c}_{n}", "append x v{c}_{n}", "get x", "get x", "put y v{c}_{n}", "get y"])
     }
 }

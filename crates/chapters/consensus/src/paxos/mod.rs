@@ -53,7 +53,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -90,9 +90,7 @@ params! {
         pub back_off: Ns = Ns::ms(50) => "how long a proposer waits at least after it was turned down, in ns",
         pub ask_every: Ns = Ns::s(1) => "how often a learner that knows nothing asks, in ns",
         pub client_timeout: Ns = Ns::s(1) => "how long a client waits before it asks another server, in ns",
-    }
-    switches {
-        only_proposer => "whether acceptors answer only the proposer, so that there are no other learners",
+        pub only_proposer: bool = false => "whether acceptors answer only the proposer, so that there are no other learners",
     }
 }
 
@@ -148,6 +146,10 @@ pub struct Server {
 }
 
 impl Paxos {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::default(nodes)
+    }
+
     fn range(role: &Range<u16>) -> impl Iterator<Item = NodeId> + use<> {
         role.clone().map(NodeId::server)
     }
@@ -243,18 +245,20 @@ impl Protocol for Paxos {
 
     const NAME: &'static str = "paxos";
     const TITLE: &'static str = "Paxos";
-    const EPOCH: &'static str = "ballot";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Proposers, acceptors and learners choose one value, and never two, whatever gets lost";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SWITCHES: &'static [&'static str] = Params::SWITCHES;
-    const OPENS_WITH: &'static [&'static str] =
-        &["tidy", "p.only_proposer=true", r#"view.state=["promised","accepted"]"#];
-    const LEGEND: Legend = describe::LEGEND;
-    const OPS: &'static [&'static str] = &["propose tea", "propose coffee"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy", "p.only_proposer=true", r#"view.state=["promised","accepted"]"#],
+        ops: &["propose tea", "propose coffee"],
+        epoch: "ballot",
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<Paxos, String> {
         let servers = nodes.servers;
@@ -264,6 +268,7 @@ impl Protocol for Paxos {
         let proposers = role("proposers", params.proposers, 0, servers)?;
         let acceptors = role("acceptors", params.acceptors, proposers.end, servers)?;
         let learners = role("learners", params.learners, servers, servers)?;
+        let learners = if params.only_proposer { 0..0 } else { learners };
         for (name, span) in [
             ("timeout", params.timeout),
             ("back_off", params.back_off),
@@ -275,18 +280,6 @@ impl Protocol for Paxos {
             }
         }
         Ok(Paxos { params, proposers, acceptors, learners, given: Vec::new() })
-    }
-
-    fn switch_on(&mut self, _: &str) {
-        self.learners = 0..0;
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::default(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn start_from(&mut self, given: &Given, nodes: Nodes) -> Result<(), String> {
@@ -334,63 +327,6 @@ impl Protocol for Paxos {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(self, state, stable)
-    }
-
-    fn epoch_name(&self, epoch: u64) -> String {
-        self.ballot(epoch).to_string()
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(self, state, stable)
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        match state {
-            Some(State::Client(_)) => Vec::new(),
-            Some(State::Server(server)) => describe::pictures(self, Some(server), stable),
-            None => describe::pictures(self, None, stable),
-        }
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        Some(include_str!("rules.txt"))
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(self, msg)
-    }
-
-    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
-        msg.facts()
-    }
-
-    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
-        msg.with_fact(name, value)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Retry => "retry",
-            Timer::Ask => "inquiry",
-            Timer::Resend => "client timeout",
-        }
-        .to_owned()
-    }
-
-    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
-        match timer {
-            Timer::Resend => Some(Awaited::Message),
-            Timer::Retry => Some(Awaited::Answers),
-            Timer::Ask => None,
-        }
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(ret.into())
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Paxos>>> {
         let mut all: Vec<Box<dyn Monitor<Paxos>>> =
             vec![Box::new(monitors::Agreement::default()), Box::new(monitors::Validity::default())];
@@ -409,5 +345,70 @@ impl Protocol for Paxos {
             .sizes(&[3, 4, 5])
             .option(&["proposers=2 acceptors=3 learners=2"])
             .workload(hunted::PROPOSALS)
+    }
+}
+
+impl Words for Paxos {
+    fn epoch_name(&self, epoch: u64) -> String {
+        self.ballot(epoch).to_string()
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Some(include_str!("rules.txt"))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self, msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Retry => "retry",
+            Timer::Ask => "inquiry",
+            Timer::Resend => "client timeout",
+        }
+        .to_owned()
+    }
+
+    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
+        match timer {
+            Timer::Resend => Some(Awaited::Message),
+            Timer::Retry => Some(Awaited::Answers),
+            Timer::Ask => None,
+        }
+    }
+}
+
+impl Pictures for Paxos {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(self, state, stable)
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        match state {
+            Some(State::Client(_)) => Vec::new(),
+            Some(State::Server(server)) => describe::pictures(self, Some(server), stable),
+            None => describe::pictures(self, None, stable),
+        }
+    }
+}
+
+impl Measures for Paxos {
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(ret.into())
+    }
+}
+
+impl Forgery for Paxos {
+    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
+        msg.facts()
+    }
+
+    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
+        msg.with_fact(name, value)
     }
 }

@@ -31,7 +31,7 @@
 //! # Simplifications
 //!
 //! - The simulator stands in for *signatures*. A Byzantine node can change numbers in its messages
-//!   ([`Protocol::facts`]), but cannot forge a sender, a client's request, or a forwarded message.
+//!   ([`Forgery::facts`]), but cannot forge a sender, a client's request, or a forwarded message.
 //! - So a Byzantine replica can omit certificates from its `ViewChange`, but cannot invent any.
 //! - A *digest* is a 64-bit hash of the request. A Byzantine node can send a wrong one.
 //!
@@ -68,7 +68,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -122,6 +122,10 @@ pub enum State {
 }
 
 impl Pbft {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(4))
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -158,14 +162,18 @@ impl Protocol for Pbft {
 
     const NAME: &'static str = "pbft";
     const TITLE: &'static str = "PBFT";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Keeps one database on 3f + 1 replicas, even if f of them lie, the primary included";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "get x", "append x 2", "cas x 1 2"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<Pbft, String> {
         let servers = nodes.servers;
@@ -180,14 +188,6 @@ impl Protocol for Pbft {
         }
         waits::check(&[("patience", params.patience), ("client_timeout", params.client_timeout)])?;
         Ok(Pbft { params, servers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(4))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut lightcone_sim::protocol::Ctx<'_, Pbft>) -> State {
@@ -220,25 +220,27 @@ impl Protocol for Pbft {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(self, state, stable)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Pbft>>> {
+        vec![Box::new(monitors::OneOrder::new())]
     }
 
+    fn promises(&self) -> Promises {
+        let under = Hazards::ASYNCHRONOUS.with(&[Hazard::Lie]);
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(under)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .quorum(self.servers - (self.servers - 1) / 3, self.servers)
+            .faulty((self.servers - 1) / 3)
+            .sizes(&[4, 4, 4, 7])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Words for Pbft {
     fn epoch_name(&self, epoch: u64) -> String {
         // Epochs start at 1, and views at 0.
         format!("view {}", epoch.saturating_sub(1))
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
-    }
-
-    fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        Some(describe::log(stable, before, count))
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(self, state, stable)
     }
 
     fn pseudocode(&self) -> Option<&str> {
@@ -247,14 +249,6 @@ impl Protocol for Pbft {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         describe::message(msg)
-    }
-
-    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
-        messages::facts(msg)
-    }
-
-    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
-        messages::with_fact(msg, name, value)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {
@@ -272,24 +266,38 @@ impl Protocol for Pbft {
             Timer::Primary | Timer::Retry => None,
         }
     }
+}
 
+impl Pictures for Pbft {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(describe::log(stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
+    }
+}
+
+impl Measures for Pbft {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Pbft>>> {
-        vec![Box::new(monitors::OneOrder::new())]
+impl Forgery for Pbft {
+    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
+        messages::facts(msg)
     }
 
-    fn promises(&self) -> Promises {
-        let under = Hazards::ASYNCHRONOUS.with(&[Hazard::Lie]);
-        Promises::invariants(under)
-            .model("linearizable", under)
-            .service(under)
-            .service_during_faults(Hazards::ASYNCHRONOUS)
-            .quorum(self.servers - (self.servers - 1) / 3, self.servers)
-            .faulty((self.servers - 1) / 3)
-            .sizes(&[4, 4, 4, 7])
-            .workload(hunted::REGISTERS)
+    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
+        messages::with_fact(msg, name, value)
     }
 }

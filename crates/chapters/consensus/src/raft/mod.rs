@@ -89,7 +89,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 
 use server::Step;
@@ -111,6 +111,10 @@ pub struct Raft {
 }
 
 impl Raft {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(5))
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -132,16 +136,18 @@ impl Protocol for Raft {
 
     const NAME: &'static str = "raft";
     const TITLE: &'static str = "Raft";
-    const EPOCH: &'static str = "term";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Keeps one log on several servers: they elect a leader, which commits its own entries once a majority has them";
-    const PARAMS: &'static [(&'static str, &'static str)] = params::DESCRIPTIONS;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = |param| params::DURATIONS.contains(&param);
-    const OPENS_WITH: &'static [&'static str] =
-        &["tidy", "nodes=3", "p.noop=false", r#"view.state=["term","voted","log"]"#];
-    const LEGEND: Legend = pictures::LEGEND;
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        params: params::DESCRIPTIONS,
+        is_duration: |param| params::DURATIONS.contains(&param),
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::all,
+        opens_with: &["tidy", "nodes=3", "p.noop=false", r#"view.state=["term","voted","log"]"#],
+        ops: &["put x 1", "get x", "append x 2", "cas x 1 2"],
+        operator_ops: &["add-server", "add-learner", "remove-server", "joint", "leave-joint"],
+        spoken: &[
         ("write {}:{}→{}", "change {} from {} to {}"),
         ("add-server {}", "add server {}"),
         ("write +({})", "add learner {}"),
@@ -149,24 +155,18 @@ impl Protocol for Raft {
         ("write −{}", "remove server {}"),
         ("add-learner {}", "add learner {}"),
         ("remove-server {}", "remove server {}"),
-    ];
-    const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
-    const OPERATOR_OPS: &'static [&'static str] =
-        &["add-server", "add-learner", "remove-server", "joint", "leave-joint"];
+    ],
+        epoch: "term",
+        legend: pictures::LEGEND,
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<Raft, String> {
         params.check(nodes)?;
         let count = if params.members == 0 { nodes.servers } else { params.members };
         let first_config = Arc::new(Config::of((0..count).map(NodeId::server)));
         Ok(Raft { params, first_config, given: Vec::new() })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(5))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::all()
     }
 
     fn start_from(&mut self, given: &Given, nodes: Nodes) -> Result<(), String> {
@@ -220,85 +220,6 @@ impl Protocol for Raft {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(state, stable)
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(self, state, stable)
-    }
-
-    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        Some(describe::log(state, stable, before, count))
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        match state {
-            Some(State::Server(server)) => pictures::of_server(self, server, stable),
-            // A client's disk stays empty.
-            None if *stable != Stable::default() => pictures::of_disk(stable, Index(0)).into(),
-            _ => Vec::new(),
-        }
-    }
-
-    fn gauges(&self, state: &State, stable: &Stable) -> Vec<Gauge> {
-        let State::Server(server) = state else { return Vec::new() };
-        // Entries that the server stores and does not know to be committed.
-        let lag = stable.log.last_index().0.saturating_sub(server.commit_index.0);
-        vec![Gauge::level("commit lag", lag as usize)]
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        Some(include_str!("rules.txt"))
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::describe(self, msg)
-    }
-
-    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
-        let term = msg.term().map(|term| ("term", i64::try_from(term.0).unwrap_or(i64::MAX)));
-        let granted = match msg {
-            Msg::RequestVoteReply(reply) => Some(("voteGranted", i64::from(reply.vote_granted))),
-            _ => None,
-        };
-        term.into_iter().chain(granted).collect()
-    }
-
-    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
-        match (name, msg) {
-            ("term", msg) => msg.with_term(Term(u64::try_from(value).ok()?)),
-            ("voteGranted", Msg::RequestVoteReply(reply)) => {
-                let vote_granted = value.rem_euclid(2) == 1;
-                Some(Msg::RequestVoteReply(RequestVoteReply { vote_granted, ..reply.clone() }))
-            }
-            _ => None,
-        }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        let text = match timer {
-            Timer::Election => "election timeout",
-            Timer::Heartbeat => "heartbeat",
-            Timer::Retry => "ask again",
-            Timer::Transfer => "hand over",
-            Timer::Snapshot => "snapshot written",
-        };
-        text.to_owned()
-    }
-
-    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
-        match timer {
-            Timer::Election => Some(Awaited::Message),
-            Timer::Retry => Some(Awaited::Answers),
-            Timer::Heartbeat | Timer::Transfer | Timer::Snapshot => None,
-        }
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(ret.into())
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Raft>>> {
         monitors::all(self)
     }
@@ -344,5 +265,92 @@ impl Protocol for Raft {
             .option(&["client_timeout=100ms"])
             .workload(hunted::STORE)
             .rare_ops(if self.params.members == 0 { &[] } else { changes })
+    }
+}
+
+impl Words for Raft {
+    fn pseudocode(&self) -> Option<&str> {
+        Some(include_str!("rules.txt"))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::describe(self, msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        let text = match timer {
+            Timer::Election => "election timeout",
+            Timer::Heartbeat => "heartbeat",
+            Timer::Retry => "ask again",
+            Timer::Transfer => "hand over",
+            Timer::Snapshot => "snapshot written",
+        };
+        text.to_owned()
+    }
+
+    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
+        match timer {
+            Timer::Election => Some(Awaited::Message),
+            Timer::Retry => Some(Awaited::Answers),
+            Timer::Heartbeat | Timer::Transfer | Timer::Snapshot => None,
+        }
+    }
+}
+
+impl Pictures for Raft {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(self, state, stable)
+    }
+
+    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(describe::log(state, stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        match state {
+            Some(State::Server(server)) => pictures::of_server(self, server, stable),
+            // A client's disk stays empty.
+            None if *stable != Stable::default() => pictures::of_disk(stable, Index(0)).into(),
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl Measures for Raft {
+    fn gauges(&self, state: &State, stable: &Stable) -> Vec<Gauge> {
+        let State::Server(server) = state else { return Vec::new() };
+        // Entries that the server stores and does not know to be committed.
+        let lag = stable.log.last_index().0.saturating_sub(server.commit_index.0);
+        vec![Gauge::level("commit lag", lag as usize)]
+    }
+
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(ret.into())
+    }
+}
+
+impl Forgery for Raft {
+    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
+        let term = msg.term().map(|term| ("term", i64::try_from(term.0).unwrap_or(i64::MAX)));
+        let granted = match msg {
+            Msg::RequestVoteReply(reply) => Some(("voteGranted", i64::from(reply.vote_granted))),
+            _ => None,
+        };
+        term.into_iter().chain(granted).collect()
+    }
+
+    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
+        match (name, msg) {
+            ("term", msg) => msg.with_term(Term(u64::try_from(value).ok()?)),
+            ("voteGranted", Msg::RequestVoteReply(reply)) => {
+                let vote_granted = value.rem_euclid(2) == 1;
+                Some(Msg::RequestVoteReply(RequestVoteReply { vote_granted, ..reply.clone() }))
+            }
+            _ => None,
+        }
     }
 }

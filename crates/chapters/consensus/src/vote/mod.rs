@@ -29,7 +29,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -182,6 +182,16 @@ impl fmt::Display for Ret {
 }
 
 impl Vote {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 2;
+        for (at, client, value) in [(100, 0, Value::Tea), (105, 1, Value::Coffee)] {
+            let op = Op::Propose(value).to_string();
+            scenario.push(Ns::ms(at), Action::Op { client: NodeId::client(client), op, node: None });
+        }
+        scenario
+    }
+
     pub fn quorum(&self) -> usize {
         usize::from(if self.params.quorum == 0 { self.nodes.servers / 2 + 1 } else { self.params.quorum })
     }
@@ -197,14 +207,17 @@ impl Protocol for Vote {
     type Ret = Ret;
     const NAME: &'static str = "vote";
     const TITLE: &'static str = "One vote";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Tries to choose one value with a single vote, and shows why that fails: a split vote chooses none";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["propose tea", "propose coffee", "propose milk"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["propose tea", "propose coffee", "propose milk"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Vote, String> {
         let servers = nodes.servers;
@@ -217,16 +230,6 @@ impl Protocol for Vote {
             return Err(format!("silent is {}: somebody of {servers} must speak", params.silent));
         }
         Ok(Vote { params, nodes })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 2;
-        for (at, client, value) in [(100, 0, Value::Tea), (105, 1, Value::Coffee)] {
-            let op = Op::Propose(value).to_string();
-            scenario.push(Ns::ms(at), Action::Op { client: NodeId::client(client), op, node: None });
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Vote>) -> State {
@@ -258,6 +261,54 @@ impl Protocol for Vote {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Vote>>> {
+        monitors::all()
+    }
+
+    fn checks(&self, invariant: &str) -> bool {
+        // Recovery mends a split vote, and a foregone vote cannot split.
+        invariant != monitors::DECIDABLE
+            || !self.params.recovery && self.params.variant == Variant::FirstHeard
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().invariant(monitors::DECIDABLE, None).sizes(&[3, 4, 5])
+    }
+}
+
+impl Words for Vote {
+    fn epoch_name(&self, epoch: u64) -> String {
+        let value = Value::ALL.into_iter().find(|value| *value as u64 + 1 == epoch);
+        value.map_or_else(String::new, |value| value.to_string())
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence, value) = match *msg {
+            Msg::Propose(value) => {
+                ("propose", format!("{value}?"), format!("I propose {value}."), Some(value))
+            }
+            Msg::Vote(value) => ("vote", value.to_string(), format!("I voted for {value}."), Some(value)),
+            Msg::Ask => (
+                "ask",
+                "how did you vote?".to_owned(),
+                "Vote no more, and tell me how you voted.".to_owned(),
+                None,
+            ),
+            Msg::Report(Some(value)) => (
+                "report",
+                format!("voted {value}"),
+                format!("I voted for {value}, and vote no more."),
+                Some(value),
+            ),
+            Msg::Report(None) => {
+                ("report", "did not vote".to_owned(), "I have not voted, and shall not.".to_owned(), None)
+            }
+        };
+        MsgView { kind, label, sentence, epoch: value.map(|value| value as u64 + 1), routine: false }
+    }
+}
+
+impl Pictures for Vote {
     fn status(&self, state: &State, stable: &Stable) -> Status {
         let epoch = |value: Value| value as u64 + 1;
         match state {
@@ -274,11 +325,6 @@ impl Protocol for Vote {
                 None => Status { role: "learner", weight: Weight::Dashed, epoch: None },
             },
         }
-    }
-
-    fn epoch_name(&self, epoch: u64) -> String {
-        let value = Value::ALL.into_iter().find(|value| *value as u64 + 1 == epoch);
-        value.map_or_else(String::new, |value| value.to_string())
     }
 
     fn view(&self, state: &State, stable: &Stable) -> View {
@@ -315,51 +361,14 @@ impl Protocol for Vote {
         );
         pictures
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence, value) = match *msg {
-            Msg::Propose(value) => {
-                ("propose", format!("{value}?"), format!("I propose {value}."), Some(value))
-            }
-            Msg::Vote(value) => ("vote", value.to_string(), format!("I voted for {value}."), Some(value)),
-            Msg::Ask => (
-                "ask",
-                "how did you vote?".to_owned(),
-                "Vote no more, and tell me how you voted.".to_owned(),
-                None,
-            ),
-            Msg::Report(Some(value)) => (
-                "report",
-                format!("voted {value}"),
-                format!("I voted for {value}, and vote no more."),
-                Some(value),
-            ),
-            Msg::Report(None) => {
-                ("report", "did not vote".to_owned(), "I have not voted, and shall not.".to_owned(), None)
-            }
-        };
-        MsgView { kind, label, sentence, epoch: value.map(|value| value as u64 + 1), routine: false }
-    }
-
+impl Measures for Vote {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(match ret {
             Ret::Chosen(value) => call::Answer::value(value),
             Ret::Nothing => call::Answer::value(ret),
             Ret::Refused => CallStatus::Refused.into(),
         })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Vote>>> {
-        monitors::all()
-    }
-
-    fn checks(&self, invariant: &str) -> bool {
-        // Recovery mends a split vote, and a foregone vote cannot split.
-        invariant != monitors::DECIDABLE
-            || !self.params.recovery && self.params.variant == Variant::FirstHeard
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default().invariant(monitors::DECIDABLE, None).sizes(&[3, 4, 5])
     }
 }

@@ -60,7 +60,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -125,6 +125,10 @@ pub struct Stable {
 }
 
 impl Vr {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -176,27 +180,23 @@ impl Protocol for Vr {
 
     const NAME: &'static str = "vr";
     const TITLE: &'static str = "Viewstamped Replication";
-    const EPOCH: &'static str = "view";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Replicates a service without disks: replicas take turns as primary, and hold the state for one another";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "get x", "append x 2", "cas x 1 2"],
+        epoch: "view",
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Vr, String> {
         let vr = Vr { params, servers: usize::from(nodes.servers) };
         vr.check()?;
         Ok(vr)
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(3))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn disk(&self, _: NodeId) -> Stable {
@@ -241,22 +241,25 @@ impl Protocol for Vr {
         }
     }
 
-    fn status(&self, state: &State, _: &Stable) -> lightcone_sim::protocol::Status {
-        describe::status(state)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Vr>>> {
+        one_log::monitors()
     }
 
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
+    fn promises(&self) -> Promises {
+        // Replicas keep no log on disk. If more than a minority lose their memory, recovery may be impossible (§4.3).
+        let under = Hazards::ASYNCHRONOUS.with(&[Hazard::Amnesia]);
+        // A replica that is still recovering does not count towards a majority.
+        let no_recovery = under.without(&[Hazard::ManyCrashes, Hazard::Restart]);
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(under.without(&[Hazard::ManyCrashes]))
+            .service_during_faults(no_recovery)
+            .sizes(&[3, 3, 5])
+            .workload(hunted::STORE)
     }
+}
 
-    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        Some(one_log::view(Vr::shown(state, stable), before, count))
-    }
-
-    fn pictures(&self, state: Option<&State>, _: &Stable) -> Vec<Picture> {
-        describe::pictures(self, state)
-    }
-
+impl Words for Vr {
     fn describe(&self, msg: &Msg) -> MsgView {
         describe::message(msg)
     }
@@ -282,25 +285,28 @@ impl Protocol for Vr {
     fn pseudocode(&self) -> Option<&str> {
         Some(include_str!("rules.txt"))
     }
+}
 
+impl Pictures for Vr {
+    fn status(&self, state: &State, _: &Stable) -> lightcone_sim::protocol::Status {
+        describe::status(state)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(one_log::view(Vr::shown(state, stable), before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, _: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state)
+    }
+}
+
+impl Measures for Vr {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Vr>>> {
-        one_log::monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // Replicas keep no log on disk. If more than a minority lose their memory, recovery may be impossible (§4.3).
-        let under = Hazards::ASYNCHRONOUS.with(&[Hazard::Amnesia]);
-        // A replica that is still recovering does not count towards a majority.
-        let no_recovery = under.without(&[Hazard::ManyCrashes, Hazard::Restart]);
-        Promises::invariants(under)
-            .model("linearizable", under)
-            .service(under.without(&[Hazard::ManyCrashes]))
-            .service_during_faults(no_recovery)
-            .sizes(&[3, 3, 5])
-            .workload(hunted::STORE)
     }
 }

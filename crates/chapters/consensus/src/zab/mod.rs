@@ -60,7 +60,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -121,6 +121,10 @@ pub enum State {
 }
 
 impl Zab {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -200,26 +204,22 @@ impl Protocol for Zab {
 
     const NAME: &'static str = "zab";
     const TITLE: &'static str = "Zab";
-    const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Orders ZooKeeper's writes through a leader, while every server answers reads from a copy that may be stale";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "get x", "sync", "append x 2", "cas x 1 2"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "get x", "sync", "append x 2", "cas x 1 2"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Zab, String> {
         let zab = Zab { params, servers: usize::from(nodes.servers) };
         zab.check()?;
         Ok(zab)
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(3))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Zab>) -> State {
@@ -246,22 +246,26 @@ impl Protocol for Zab {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(state, stable)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Zab>>> {
+        let mut monitors = one_log::monitors();
+        monitors.push(Box::<explored::PrimaryOrder>::default());
+        monitors
     }
 
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("sequential", Hazards::ASYNCHRONOUS)
+            .model("linearizable", self.params.sync_reads.then_some(Hazards::ASYNCHRONOUS))
+            .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 3, 5])
+            .option(&["sync_reads=true"])
+            .option(&["client_timeout=150ms"])
+            .workload(hunted::STORE)
     }
+}
 
-    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        Some(describe::log(state, stable, before, count))
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(self, state, stable)
-    }
-
+impl Words for Zab {
     fn describe(&self, msg: &Msg) -> MsgView {
         describe::message(msg)
     }
@@ -282,27 +286,29 @@ impl Protocol for Zab {
             Timer::Ping => None,
         }
     }
+}
 
+impl Pictures for Zab {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(state, stable)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(describe::log(state, stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
+    }
+}
+
+impl Measures for Zab {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Zab>>> {
-        let mut monitors = one_log::monitors();
-        monitors.push(Box::<explored::PrimaryOrder>::default());
-        monitors
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .model("sequential", Hazards::ASYNCHRONOUS)
-            .model("linearizable", self.params.sync_reads.then_some(Hazards::ASYNCHRONOUS))
-            .service(Hazards::ASYNCHRONOUS)
-            .service_during_faults(Hazards::ASYNCHRONOUS)
-            .sizes(&[3, 3, 5])
-            .option(&["sync_reads=true"])
-            .option(&["client_timeout=150ms"])
-            .workload(hunted::STORE)
     }
 }
 

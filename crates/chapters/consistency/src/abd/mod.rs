@@ -22,7 +22,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -117,34 +117,23 @@ impl Protocol for Abd {
     type Ret = Ret;
     const NAME: &'static str = "abd";
     const TITLE: &'static str = "Quorum registers";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Keeps reads and writes linearizable without a leader, for as long as a majority of servers answers";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put x 2", "get x"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Abd, String> {
         match nodes.servers {
             0 => Err("there is no majority of no servers".to_owned()),
             _ => Ok(Abd { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        register::usual_scenario(Self::NAME, nodes, 3)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut cut = Self::scenario(None);
-        let groups = vec![vec![NodeId::server(0)], vec![NodeId::server(1), NodeId::server(2)]];
-        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
-        vec![
-            ("Without write-back: new, then old", inversion(false)),
-            ("The same with write-back", inversion(true)),
-            ("A majority goes on, a minority cannot", cut),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Abd>) -> State {
@@ -177,6 +166,61 @@ impl Protocol for Abd {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Abd>>> {
+        vec![Box::new(NoStaleRead::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 4, 5])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Words for Abd {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let tag = |tagged: &Tagged| format!("tag {}", tag_text(tagged.0));
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_, op) => return register::describe_ask(op),
+            Msg::Answer(answer) => return register::describe_answer(&answer.ret),
+            Msg::Query(_, key) => ("query", format!("{key}?"), format!("What is your value of {key}?")),
+            Msg::Found(_, None) => ("found", "nil".to_owned(), "I have no value for this key.".to_owned()),
+            Msg::Found(_, Some(found)) => {
+                ("found", found.1.to_string(), format!("I have {}, with {}.", found.1, tag(found)))
+            }
+            Msg::Propagate(_, key, tagged) => (
+                "propagate",
+                format!("{key}={}", tagged.1),
+                format!("Keep {key}={}, with {}, unless you have a greater one.", tagged.1, tag(tagged)),
+            ),
+            Msg::Kept(..) => ("kept", "kept".to_owned(), "I have that, or something newer.".to_owned()),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Patience => register::DESCRIBE_PATIENCE.to_owned(),
+            Timer::Again(id) => format!("ask again for {}", id.client),
+        }
+    }
+
+    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
+        match timer {
+            Timer::Again(_) => Some(Awaited::Answers),
+            Timer::Patience => None,
+        }
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Some(include_str!("rules.txt"))
+    }
+}
+
+impl Pictures for Abd {
     fn status(&self, state: &State, _: &Disk) -> Status {
         let (role, weight) = match state {
             State::Client(_) => ("client", Weight::Thin),
@@ -218,60 +262,11 @@ impl Protocol for Abd {
         }
         pictures
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let tag = |tagged: &Tagged| format!("tag {}", tag_text(tagged.0));
-        let (kind, label, sentence) = match msg {
-            Msg::Ask(_, op) => return register::describe_ask(op),
-            Msg::Answer(answer) => return register::describe_answer(&answer.ret),
-            Msg::Query(_, key) => ("query", format!("{key}?"), format!("What is your value of {key}?")),
-            Msg::Found(_, None) => ("found", "nil".to_owned(), "I have no value for this key.".to_owned()),
-            Msg::Found(_, Some(found)) => {
-                ("found", found.1.to_string(), format!("I have {}, with {}.", found.1, tag(found)))
-            }
-            Msg::Propagate(_, key, tagged) => (
-                "propagate",
-                format!("{key}={}", tagged.1),
-                format!("Keep {key}={}, with {}, unless you have a greater one.", tagged.1, tag(tagged)),
-            ),
-            Msg::Kept(..) => ("kept", "kept".to_owned(), "I have that, or something newer.".to_owned()),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Patience => register::DESCRIBE_PATIENCE.to_owned(),
-            Timer::Again(id) => format!("ask again for {}", id.client),
-        }
-    }
-
-    fn awaited(&self, timer: &Timer) -> Option<Awaited> {
-        match timer {
-            Timer::Again(_) => Some(Awaited::Answers),
-            Timer::Patience => None,
-        }
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        Some(include_str!("rules.txt"))
-    }
-
+impl Measures for Abd {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Abd>>> {
-        vec![Box::new(NoStaleRead::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .model("linearizable", Hazards::ASYNCHRONOUS)
-            .service(Hazards::ASYNCHRONOUS)
-            .service_during_faults(Hazards::ASYNCHRONOUS)
-            .sizes(&[3, 4, 5])
-            .workload(hunted::REGISTERS)
     }
 }
 
@@ -319,6 +314,21 @@ fn keep(key: &EcoString, tagged: &Tagged, ctx: &mut Ctx<'_, Abd>) {
 }
 
 impl Abd {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        register::usual_scenario(Self::NAME, nodes, 3)
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut cut = Self::scenario(None);
+        let groups = vec![vec![NodeId::server(0)], vec![NodeId::server(1), NodeId::server(2)]];
+        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
+        vec![
+            ("Without write-back: new, then old", inversion(false)),
+            ("The same with write-back", inversion(true)),
+            ("A majority goes on, a minority cannot", cut),
+        ]
+    }
+
     fn begin(&self, running: &mut Map<OpId, Running>, id: OpId, op: &Op, ctx: &mut Ctx<'_, Abd>) {
         if matches!(op, Op::Put(..)) {
             if ctx.stable().begun.contains(&id) {

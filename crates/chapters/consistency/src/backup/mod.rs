@@ -29,7 +29,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, LogView, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -121,13 +121,17 @@ impl Protocol for Backup {
     type Ret = Ret;
     const NAME: &'static str = "backup";
     const TITLE: &'static str = "Primary and backups";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Survives the loss of a server: a primary copies its writes to backups, one of which can take over";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put x 2", "get x"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Backup, String> {
         let (least, failover) = (Ns(BEAT.0 * 2), params.failover);
@@ -138,14 +142,6 @@ impl Protocol for Backup {
             return Err(format!("`failover` is 0 (by hand), or from {least} to an hour"));
         }
         Ok(Backup { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        register::usual_scenario(Self::NAME, nodes, 3)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn disk(&self, _: NodeId) -> Disk {
@@ -198,6 +194,57 @@ impl Protocol for Backup {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Backup>>> {
+        vec![Box::new(NoStaleRead::default()), Box::<monitors::NoLostWrite>::default()]
+    }
+
+    fn promises(&self) -> Promises {
+        let is_safe = self.params.replication == Replication::Sync && self.params.reads == Reads::Primary;
+        let under = is_safe.then_some(Hazards::ASYNCHRONOUS);
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[2, 3])
+            .option(&["replication=sync"])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Words for Backup {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence, epoch) = match msg {
+            Msg::Ask(_, op) | Msg::PassedOn(_, op) => return register::describe_ask(op),
+            Msg::Answer(answer) => return register::describe_answer(&answer.ret),
+            Msg::Copy(log, is_new) => match log.entries.last().filter(|_| *is_new) {
+                Some(entry) => {
+                    ("copy", entry.to_string(), format!("I have written {entry}: copy it."), log.epoch)
+                }
+                None => (
+                    "beat",
+                    "still here".to_owned(),
+                    "I am still the primary. Here is my log.".to_owned(),
+                    log.epoch,
+                ),
+            },
+            Msg::Has(epoch, count) => {
+                ("has", format!("has {count}"), format!("I have {count} writes, as you have them."), *epoch)
+            }
+        };
+        let routine = matches!(msg, Msg::Copy(_, false) | Msg::Has(..));
+        MsgView { kind, label, sentence, epoch: Some(u64::from(epoch)), routine }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Patience => register::DESCRIBE_PATIENCE,
+            Timer::Beat => "sign of life",
+            Timer::TakeOver => "take over",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Backup {
     fn status(&self, state: &State, disk: &Disk) -> Status {
         let (role, weight) = match state {
             State::Client(_) => return Status { role: "client", weight: Weight::Thin, epoch: None },
@@ -246,56 +293,11 @@ impl Protocol for Backup {
         }
         vec![Picture::set("store", last.values().map(Item::new))]
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence, epoch) = match msg {
-            Msg::Ask(_, op) | Msg::PassedOn(_, op) => return register::describe_ask(op),
-            Msg::Answer(answer) => return register::describe_answer(&answer.ret),
-            Msg::Copy(log, is_new) => match log.entries.last().filter(|_| *is_new) {
-                Some(entry) => {
-                    ("copy", entry.to_string(), format!("I have written {entry}: copy it."), log.epoch)
-                }
-                None => (
-                    "beat",
-                    "still here".to_owned(),
-                    "I am still the primary. Here is my log.".to_owned(),
-                    log.epoch,
-                ),
-            },
-            Msg::Has(epoch, count) => {
-                ("has", format!("has {count}"), format!("I have {count} writes, as you have them."), *epoch)
-            }
-        };
-        let routine = matches!(msg, Msg::Copy(_, false) | Msg::Has(..));
-        MsgView { kind, label, sentence, epoch: Some(u64::from(epoch)), routine }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Patience => register::DESCRIBE_PATIENCE,
-            Timer::Beat => "sign of life",
-            Timer::TakeOver => "take over",
-        }
-        .to_owned()
-    }
-
+impl Measures for Backup {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Backup>>> {
-        vec![Box::new(NoStaleRead::default()), Box::<monitors::NoLostWrite>::default()]
-    }
-
-    fn promises(&self) -> Promises {
-        let is_safe = self.params.replication == Replication::Sync && self.params.reads == Reads::Primary;
-        let under = is_safe.then_some(Hazards::ASYNCHRONOUS);
-        Promises::invariants(under)
-            .model("linearizable", under)
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[2, 3])
-            .option(&["replication=sync"])
-            .workload(hunted::REGISTERS)
     }
 }
 
@@ -319,6 +321,10 @@ impl Registers for Backup {
 }
 
 impl Backup {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        register::usual_scenario(Self::NAME, nodes, 3)
+    }
+
     /// Resets the takeover timer. The n-th backup in line waits n times `failover`.
     fn watch(&self, ctx: &mut Ctx<'_, Backup>) {
         let servers = ctx.server_count().max(1);

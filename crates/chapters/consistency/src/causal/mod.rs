@@ -35,7 +35,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::{Dot, VersionVector};
@@ -182,14 +182,17 @@ impl Protocol for Causal {
     type Ret = Ret;
     const NAME: &'static str = "causal";
     const TITLE: &'static str = "Causal store";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Lets each replica answer on its own, yet never shows a reply before its question";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] =
-        &["put question lunch?", "get question", "put reply yes", "get reply"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: examples::all,
+        opens_with: &["tidy"],
+        ops: &["put question lunch?", "get question", "put reply yes", "get reply"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Causal, String> {
         if nodes.servers == 0 {
@@ -199,21 +202,6 @@ impl Protocol for Causal {
             return Err("`resend` is a millisecond at least".to_owned());
         }
         Ok(Causal { params })
-    }
-
-    /// Uses long-tailed latency, so that writes sometimes overtake their dependencies.
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.network.latency = Latency::LogNormal { median: Ns::ms(15), p99: Ns::ms(250) };
-        scenario.workload.clients = 3;
-        scenario.workload.every = Ns::ms(120);
-        let op = |op: &str| WeightedOp { op: op.to_owned(), weight: 1 };
-        scenario.workload.ops = ["put x {c}.{n}", "put y {c}.{n}", "get x", "get y"].map(op).to_vec();
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        examples::all()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Causal>) -> State {
@@ -231,18 +219,33 @@ impl Protocol for Causal {
         }
     }
 
-    fn status(&self, state: &State, disk: &Disk) -> Status {
-        describe::status(state, disk)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Causal>>> {
+        vec![Box::<monitors::CausesFirst>::default(), Box::<monitors::StrongConvergence>::default()]
     }
 
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
+    fn promises(&self) -> Promises {
+        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]);
+        Promises::invariants(under)
+            .model("causal-convergence", under)
+            .service(under)
+            .workload(hunted::REGISTERS)
     }
+}
 
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        describe::pictures(state, disk)
+impl Causal {
+    /// Uses long-tailed latency, so that writes sometimes overtake their dependencies.
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.network.latency = Latency::LogNormal { median: Ns::ms(15), p99: Ns::ms(250) };
+        scenario.workload.clients = 3;
+        scenario.workload.every = Ns::ms(120);
+        let op = |op: &str| WeightedOp { op: op.to_owned(), weight: 1 };
+        scenario.workload.ops = ["put x {c}.{n}", "put y {c}.{n}", "get x", "get y"].map(op).to_vec();
+        scenario
     }
+}
 
+impl Words for Causal {
     fn describe(&self, msg: &Msg) -> MsgView {
         describe::message(msg)
     }
@@ -254,20 +257,24 @@ impl Protocol for Causal {
         }
         .to_owned()
     }
+}
 
+impl Pictures for Causal {
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        describe::status(state, disk)
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
+    }
+}
+
+impl Measures for Causal {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Causal>>> {
-        vec![Box::<monitors::CausesFirst>::default(), Box::<monitors::StrongConvergence>::default()]
-    }
-
-    fn promises(&self) -> Promises {
-        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]);
-        Promises::invariants(under)
-            .model("causal-convergence", under)
-            .service(under)
-            .workload(hunted::REGISTERS)
     }
 }

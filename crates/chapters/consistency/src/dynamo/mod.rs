@@ -35,7 +35,7 @@ use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
@@ -177,13 +177,17 @@ impl Protocol for Dynamo {
     type Ret = Ret;
     const NAME: &'static str = "dynamo";
     const TITLE: &'static str = "Dynamo: N, R and W";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Takes reads and writes even while servers are away: it waits for only R or W of a key's N copies";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy", r#"view.state=["store","hints"]"#];
-    const OPS: &'static [&'static str] = &["get x", "put x 1", "put x 2", "get y", "put y 1"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: examples::all,
+        opens_with: &["tidy", r#"view.state=["store","hints"]"#],
+        ops: &["get x", "put x 1", "put x 2", "get y", "put y 1"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Dynamo, String> {
         let Params { n, r, w, timeout, retry, exchange, .. } = params;
@@ -197,14 +201,6 @@ impl Protocol for Dynamo {
             return Err("`timeout`, `retry` and `exchange` are a millisecond at least".to_owned());
         }
         Ok(Dynamo { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        usual_scenario(Self::NAME, nodes.or(Some(5)), 2)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        examples::all()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Dynamo>) -> State {
@@ -240,6 +236,50 @@ impl Protocol for Dynamo {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Dynamo>>> {
+        vec![Box::<NoStaleRead>::default(), Box::<monitors::NothingLost>::default()]
+    }
+
+    fn promises(&self) -> Promises {
+        // The later timestamp wins, so the invariants need accurate clocks.
+        let true_clocks = Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]);
+        // "No stale read" is not promised even with r + w > n: one read can see an unfinished or failed write, and a
+        // later read can miss it.
+        Promises::invariants(true_clocks)
+            .invariant("no stale read", None)
+            .service(Hazards::ASYNCHRONOUS)
+            .option(&["sloppy=false"])
+            .option(&["r=1 w=3", "r=3 w=1"])
+            .option(&["exchange=300ms", "exchange=300ms merkle=true"])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Dynamo {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        usual_scenario(Self::NAME, nodes.or(Some(5)), 2)
+    }
+}
+
+impl Words for Dynamo {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        describe::timer(timer)
+    }
+
+    fn awaited(&self, _: &Timer) -> Option<Awaited> {
+        None
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        Some(include_str!("rules.txt"))
+    }
+}
+
+impl Pictures for Dynamo {
     fn status(&self, state: &State, disk: &Disk) -> Status {
         describe::status(state, disk)
     }
@@ -259,42 +299,10 @@ impl Protocol for Dynamo {
     fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
         Some(illustration::illustrate(self, run))
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        describe::timer(timer)
-    }
-
-    fn awaited(&self, _: &Timer) -> Option<Awaited> {
-        None
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        Some(include_str!("rules.txt"))
-    }
-
+impl Measures for Dynamo {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Dynamo>>> {
-        vec![Box::<NoStaleRead>::default(), Box::<monitors::NothingLost>::default()]
-    }
-
-    fn promises(&self) -> Promises {
-        // The later timestamp wins, so the invariants need accurate clocks.
-        let true_clocks = Hazards::ASYNCHRONOUS.without(&[Hazard::Skew, Hazard::Jump, Hazard::Drift]);
-        // "No stale read" is not promised even with r + w > n: one read can see an unfinished or failed write, and a
-        // later read can miss it.
-        Promises::invariants(true_clocks)
-            .invariant("no stale read", None)
-            .service(Hazards::ASYNCHRONOUS)
-            .option(&["sloppy=false"])
-            .option(&["r=1 w=3", "r=3 w=1"])
-            .option(&["exchange=300ms", "exchange=300ms merkle=true"])
-            .workload(hunted::REGISTERS)
     }
 }

@@ -31,7 +31,7 @@ use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -133,14 +133,18 @@ impl Protocol for Hat {
     type Ret = Ret;
     const NAME: &'static str = "hat";
     const TITLE: &'static str = "Highly available transactions";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Lets any server answer transactions, even in a partition, at the price of weaker guarantees";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const BUTTONS: &'static [&'static str] = &["write x={n}, write y={n}", "read x, read y"];
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["txn r x, r y", "txn w x 1, w y 1", "get x", "put x 1"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["txn r x, r y", "txn w x 1, w y 1", "get x", "put x 1"],
+        buttons: &["write x={n}, write y={n}", "read x, read y"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Hat, String> {
         match params.resend {
@@ -150,31 +154,6 @@ impl Protocol for Hat {
             }
             _ => Ok(Hat { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.clients = 3;
-        scenario.workload.every = Ns::ms(200);
-        let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
-        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let cut = |guarantee: &str| {
-            let mut cut = Self::scenario(None);
-            cut.params.insert("guarantee".to_owned(), guarantee.into());
-            let [a, b, c] = [0, 1, 2].map(NodeId::server);
-            let [c1, c2, c3] = [0, 1, 2].map(NodeId::client);
-            let groups = vec![vec![a, c1], vec![b, c2], vec![c, c3]];
-            cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
-            cut
-        };
-        vec![
-            ("Every server alone, and every client is answered", cut("monotonic-atomic-view")),
-            ("Half a transaction is seen", half()),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Hat>) -> State {
@@ -192,25 +171,64 @@ impl Protocol for Hat {
         }
     }
 
-    fn status(&self, state: &State, _: &Replica) -> Status {
-        let role = if let State::Client(_) = state { "client" } else { "server" };
-        Status { role, weight: Weight::Thin, epoch: None }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Hat>>> {
+        vec![Box::new(AtomicView::default())]
     }
 
-    fn view(&self, state: &State, replica: &Replica) -> View {
-        match state {
-            State::Client(client) => client.view(),
-            State::Server => replica.view(),
-        }
+    fn promises(&self) -> Promises {
+        const WRITES: &[&str] =
+            &["txn w x {n}{c}, w y {n}{c}", "txn r x, r y", "txn r y, r x", "txn r x, w y {n}{c}"];
+        let (model, ops) = match self.params.guarantee {
+            Guarantee::ReadCommitted => ("read-committed", WRITES),
+            Guarantee::MonotonicAtomicView => ("monotonic-atomic-view", WRITES),
+            Guarantee::MonotonicReads => ("monotonic-reads", hunted::REGISTERS),
+            Guarantee::MonotonicWrites => ("monotonic-writes", hunted::REGISTERS),
+            Guarantee::WritesFollowReads => ("writes-follow-reads", hunted::REGISTERS),
+            _ => ("read-uncommitted", WRITES),
+        };
+        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]);
+        let is_atomic = self.params.guarantee == Guarantee::MonotonicAtomicView;
+        Promises::invariants(is_atomic.then_some(under))
+            .model(model, under)
+            .service(under)
+            .option(&[
+                "guarantee=read-committed",
+                "guarantee=monotonic-reads",
+                "guarantee=monotonic-writes",
+                "guarantee=writes-follow-reads",
+            ])
+            .workload(ops)
+    }
+}
+
+impl Hat {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 3;
+        scenario.workload.every = Ns::ms(200);
+        let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+        scenario
     }
 
-    fn pictures(&self, state: Option<&State>, replica: &Replica) -> Vec<Picture> {
-        if matches!(state, Some(State::Client(_))) {
-            return Vec::new();
-        }
-        vec![replica.picture()]
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let cut = |guarantee: &str| {
+            let mut cut = Self::scenario(None);
+            cut.params.insert("guarantee".to_owned(), guarantee.into());
+            let [a, b, c] = [0, 1, 2].map(NodeId::server);
+            let [c1, c2, c3] = [0, 1, 2].map(NodeId::client);
+            let groups = vec![vec![a, c1], vec![b, c2], vec![c, c3]];
+            cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
+            cut
+        };
+        vec![
+            ("Every server alone, and every client is answered", cut("monotonic-atomic-view")),
+            ("Half a transaction is seen", half()),
+        ]
     }
+}
 
+impl Words for Hat {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Read(_, _, items, _) => ("read", format!("{items}?"), format!("What is {items}?")),
@@ -243,38 +261,32 @@ impl Protocol for Hat {
         }
         .to_owned()
     }
+}
 
+impl Pictures for Hat {
+    fn status(&self, state: &State, _: &Replica) -> Status {
+        let role = if let State::Client(_) = state { "client" } else { "server" };
+        Status { role, weight: Weight::Thin, epoch: None }
+    }
+
+    fn view(&self, state: &State, replica: &Replica) -> View {
+        match state {
+            State::Client(client) => client.view(),
+            State::Server => replica.view(),
+        }
+    }
+
+    fn pictures(&self, state: Option<&State>, replica: &Replica) -> Vec<Picture> {
+        if matches!(state, Some(State::Client(_))) {
+            return Vec::new();
+        }
+        vec![replica.picture()]
+    }
+}
+
+impl Measures for Hat {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Hat>>> {
-        vec![Box::new(AtomicView::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        const WRITES: &[&str] =
-            &["txn w x {n}{c}, w y {n}{c}", "txn r x, r y", "txn r y, r x", "txn r x, w y {n}{c}"];
-        let (model, ops) = match self.params.guarantee {
-            Guarantee::ReadCommitted => ("read-committed", WRITES),
-            Guarantee::MonotonicAtomicView => ("monotonic-atomic-view", WRITES),
-            Guarantee::MonotonicReads => ("monotonic-reads", hunted::REGISTERS),
-            Guarantee::MonotonicWrites => ("monotonic-writes", hunted::REGISTERS),
-            Guarantee::WritesFollowReads => ("writes-follow-reads", hunted::REGISTERS),
-            _ => ("read-uncommitted", WRITES),
-        };
-        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]);
-        let is_atomic = self.params.guarantee == Guarantee::MonotonicAtomicView;
-        Promises::invariants(is_atomic.then_some(under))
-            .model(model, under)
-            .service(under)
-            .option(&[
-                "guarantee=read-committed",
-                "guarantee=monotonic-reads",
-                "guarantee=monotonic-writes",
-                "guarantee=writes-follow-reads",
-            ])
-            .workload(ops)
     }
 }
 

@@ -32,7 +32,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -90,6 +90,10 @@ pub enum State {
 }
 
 impl TxnStore {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::default(nodes)
+    }
+
     fn broken(&self, disk: &Disk) -> Option<String> {
         let constraint = self.constraint.as_ref().filter(|constraint| !constraint.holds(disk.now()))?;
         Some(format!(
@@ -110,16 +114,19 @@ impl Protocol for TxnStore {
 
     const NAME: &'static str = "txn_store";
     const TITLE: &'static str = "Transactions and isolation";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Runs concurrent transactions on one store, and shows which anomalies each isolation level allows";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = lightcone_kit::txn::SPOKEN_STEPS;
-    const OPS: &'static [&'static str] =
-        &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"],
+        buttons: &["transfer 1 from x to y", "read x, read y"],
+        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<TxnStore, String> {
         if nodes.servers == 0 {
@@ -130,14 +137,6 @@ impl Protocol for TxnStore {
             text => Some(text.parse()?),
         };
         Ok(TxnStore { params, constraint })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::default(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, TxnStore>) -> State {
@@ -180,35 +179,6 @@ impl Protocol for TxnStore {
         }
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        describe::status(state)
-    }
-
-    /// Returns no name: this protocol uses epochs only to give each client's transactions a colour.
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        describe::pictures(state, disk)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        describe::timer(timer)
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(ret.into())
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<TxnStore>>> {
         vec![Box::new(monitors::ConstraintHolds::default())]
     }
@@ -236,5 +206,40 @@ impl Protocol for TxnStore {
             .option(&["level=snapshot-isolation", "level=repeatable-read", "level=cursor-stability"])
             .option(&["idle=500ms"])
             .workload(hunted::TRANSACTIONS)
+    }
+}
+
+impl Words for TxnStore {
+    /// Returns no name: this protocol uses epochs only to give each client's transactions a colour.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        describe::timer(timer)
+    }
+}
+
+impl Pictures for TxnStore {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
+    }
+}
+
+impl Measures for TxnStore {
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(ret.into())
     }
 }

@@ -24,7 +24,7 @@ use lightcone_sim::ids::{Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -95,21 +95,25 @@ impl Protocol for Session {
     type Ret = Ret;
     const NAME: &'static str = "session";
     const TITLE: &'static str = "Session guarantees";
-    const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Lets a client move between servers that lag, with guarantees such as reading its own writes";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const LEGEND: Legend = Legend {
+    const INFO: Info = Info {
+        chapter: "Availability and consistency",
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put y 1", "get x", "get y"],
+        legend: Legend {
         columns: &[
             ("store", "The server's value of each key, with its version."),
             ("has written", "The client has made these writes in its session."),
             ("has read", "The client's reads in its session depend on these writes."),
         ],
         ..Legend::EMPTY
+    },
+        ..Params::INFO
     };
-    const OPS: &'static [&'static str] = &["put x 1", "put y 1", "get x", "get y"];
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Session, String> {
         match params.exchange {
@@ -119,26 +123,6 @@ impl Protocol for Session {
             }
             _ => Ok(Session { params }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        register::usual_scenario(Self::NAME, nodes, 2)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let with = |names: &[&str]| {
-            let mut scenario = Self::scenario(None);
-            for name in names {
-                scenario.params.insert((*name).to_owned(), true.into());
-            }
-            scenario
-        };
-        let all = ["read_your_writes", "monotonic_reads", "writes_follow_reads", "monotonic_writes"];
-        vec![
-            ("Clients stay with their server", with(&["stick"])),
-            ("All four guarantees, at any server", with(&all)),
-            ("Read your writes, and nothing else", with(&all[..1])),
-        ]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Session>) -> State {
@@ -165,30 +149,48 @@ impl Protocol for Session {
         }
     }
 
-    fn status(&self, state: &State, _: &Database) -> Status {
-        let role = if matches!(state, State::Server) { "server" } else { "client" };
-        Status { role, weight: Weight::Thin, epoch: None }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Session>>> {
+        monitors::all()
     }
 
-    fn view(&self, state: &State, database: &Database) -> View {
-        match state {
-            State::Server => database.view(),
-            State::Client(client) => client.view(),
-        }
+    fn promises(&self) -> Promises {
+        let Params { read_your_writes, monotonic_reads, writes_follow_reads, monotonic_writes, .. } =
+            self.params;
+        let has_all = read_your_writes && monotonic_reads && writes_follow_reads && monotonic_writes;
+        let under = has_all.then_some(Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]));
+        Promises::invariants(under)
+            .model("mr+mw+ryw+wfr", under)
+            .service(Hazards::ASYNCHRONOUS)
+            .option(&[
+                "read_your_writes=true monotonic_reads=true writes_follow_reads=true monotonic_writes=true",
+            ])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Session {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        register::usual_scenario(Self::NAME, nodes, 2)
     }
 
-    fn pictures(&self, state: Option<&State>, database: &Database) -> Vec<Picture> {
-        match state {
-            Some(State::Client(client)) => {
-                vec![
-                    Picture::set("has written", database::dots(&client.written)),
-                    Picture::set("has read", database::dots(&client.read)),
-                ]
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let with = |names: &[&str]| {
+            let mut scenario = Self::scenario(None);
+            for name in names {
+                scenario.params.insert((*name).to_owned(), true.into());
             }
-            Some(State::Server) | None => vec![database.picture()],
-        }
+            scenario
+        };
+        let all = ["read_your_writes", "monotonic_reads", "writes_follow_reads", "monotonic_writes"];
+        vec![
+            ("Clients stay with their server", with(&["stick"])),
+            ("All four guarantees, at any server", with(&all)),
+            ("Read your writes, and nothing else", with(&all[..1])),
+        ]
     }
+}
 
+impl Words for Session {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, op, needs) => {
@@ -215,26 +217,36 @@ impl Protocol for Session {
         }
         .to_owned()
     }
+}
 
+impl Pictures for Session {
+    fn status(&self, state: &State, _: &Database) -> Status {
+        let role = if matches!(state, State::Server) { "server" } else { "client" };
+        Status { role, weight: Weight::Thin, epoch: None }
+    }
+
+    fn view(&self, state: &State, database: &Database) -> View {
+        match state {
+            State::Server => database.view(),
+            State::Client(client) => client.view(),
+        }
+    }
+
+    fn pictures(&self, state: Option<&State>, database: &Database) -> Vec<Picture> {
+        match state {
+            Some(State::Client(client)) => {
+                vec![
+                    Picture::set("has written", database::dots(&client.written)),
+                    Picture::set("has read", database::dots(&client.read)),
+                ]
+            }
+            Some(State::Server) | None => vec![database.picture()],
+        }
+    }
+}
+
+impl Measures for Session {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Session>>> {
-        monitors::all()
-    }
-
-    fn promises(&self) -> Promises {
-        let Params { read_your_writes, monotonic_reads, writes_follow_reads, monotonic_writes, .. } =
-            self.params;
-        let has_all = read_your_writes && monotonic_reads && writes_follow_reads && monotonic_writes;
-        let under = has_all.then_some(Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]));
-        Promises::invariants(under)
-            .model("mr+mw+ryw+wfr", under)
-            .service(Hazards::ASYNCHRONOUS)
-            .option(&[
-                "read_your_writes=true monotonic_reads=true writes_follow_reads=true monotonic_writes=true",
-            ])
-            .workload(hunted::REGISTERS)
     }
 }

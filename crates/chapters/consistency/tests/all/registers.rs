@@ -18,7 +18,7 @@ const NONE: [u64; 0] = [];
 
 /// Three busy clients read and write two keys under random faults. No disk is lost.
 fn troubled<P: Protocol>(seed: u64) -> Scenario {
-    let mut usual = P::scenario(None);
+    let mut usual = default_scenario::<P>(None);
     usual.workload.clients = 3;
     usual.workload.every = Ns::ms(60);
     let ops = ["put x {c}.{n}", "get x", "get x", "put y {c}.{n}", "get y"];

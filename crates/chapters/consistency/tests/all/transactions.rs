@@ -285,7 +285,7 @@ fn the_little_language_says_what_is_wrong_with_a_transaction() {
     let right = "txn r t*, fetch x, lock y, if t* - x + y <= -3, w x -5, w t1 7, append z 3, wait 1.5ms, wait 7ns, abort";
     let op = right.parse::<<TxnStore as Protocol>::Op>().expect("it is one");
     assert_eq!(op.to_string(), right);
-    for offered in TxnStore::OPS {
+    for offered in TxnStore::INFO.ops {
         assert_eq!(
             offered.parse::<<TxnStore as Protocol>::Op>().map(|op| op.to_string()),
             Ok((*offered).to_owned())

@@ -20,7 +20,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogItem, LogView, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, LogItem, LogView, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -108,6 +108,20 @@ pub enum State {
 }
 
 impl Deposits {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
+        scenario.workload.every = Ns::ms(150);
+        scenario.workload.mode = WorkloadMode::Open;
+        scenario.workload.count = Some(20);
+        scenario.workload.ops = vec![WeightedOp { op: "deposit 10".to_owned(), weight: 1 }];
+        scenario.network.loss_ppm = 50_000;
+        // The partition starts after deposit 6 arrives, and cuts off its acknowledgement.
+        let groups = vec![vec![NodeId::server(0)], vec![NodeId::client(0)]];
+        let action = Action::Partition { groups, until: Some(Ns::ms(2_400)), one_way: false };
+        scenario.push(Ns::ms(770), action);
+        scenario
+    }
+
     fn deposit(&self, from: NodeId, number: u32, amount: u64, ctx: &mut Ctx<'_, Deposits>) {
         let me = ctx.me();
         let is_old = number <= ctx.stable().last(from);
@@ -158,29 +172,17 @@ impl Protocol for Deposits {
     const TITLE: &'static str = "Deposits over a connection";
     const SUMMARY: &'static str =
         "A connection delivers messages once and in order, but after a reconnect they may arrive again";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("+{} ({}) [{}]", "+{} (no. {}), seq {}"), ("done ({}) [{}]", "done (no. {}), seq {}")];
-    const OPS: &'static [&'static str] = &["deposit 10", "deposit 25"];
+    const INFO: Info = Info {
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["deposit 10", "deposit 25"],
+        spoken: &[("+{} ({}) [{}]", "+{} (no. {}), seq {}"), ("done ({}) [{}]", "done (no. {}), seq {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, _: Nodes) -> Result<Deposits, String> {
         Ok(Deposits { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
-        scenario.workload.every = Ns::ms(150);
-        scenario.workload.mode = WorkloadMode::Open;
-        scenario.workload.count = Some(20);
-        scenario.workload.ops = vec![WeightedOp { op: "deposit 10".to_owned(), weight: 1 }];
-        scenario.network.loss_ppm = 50_000;
-        // The partition starts after deposit 6 arrives, and cuts off its acknowledgement.
-        let groups = vec![vec![NodeId::server(0)], vec![NodeId::client(0)]];
-        let action = Action::Partition { groups, until: Some(Ns::ms(2_400)), one_way: false };
-        scenario.push(Ns::ms(770), action);
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Deposits>) -> State {
@@ -215,6 +217,32 @@ impl Protocol for Deposits {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Deposits>>> {
+        monitors::all()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]))
+    }
+}
+
+impl Words for Deposits {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Deposit { number, amount } => (
+                "deposit",
+                format!("+{amount} ({number})"),
+                format!("Add {amount}. It is my deposit {number}."),
+            ),
+            Msg::Done { number } => {
+                ("done", format!("done ({number})"), format!("Your deposit {number} is in the account."))
+            }
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+}
+
+impl Pictures for Deposits {
     fn status(&self, state: &State, _: &Disk) -> Status {
         match state {
             State::Sender(_) => Status { role: "sender", weight: Weight::Thin, epoch: None },
@@ -245,28 +273,6 @@ impl Protocol for Deposits {
         }
         let applied = disk.applied.iter().map(|applied| Item::new(applied.number));
         vec![Picture::value("balance", Item::new(disk.balance)), Picture::set("applied", applied)]
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Deposit { number, amount } => (
-                "deposit",
-                format!("+{amount} ({number})"),
-                format!("Add {amount}. It is my deposit {number}."),
-            ),
-            Msg::Done { number } => {
-                ("done", format!("done ({number})"), format!("Your deposit {number} is in the account."))
-            }
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Deposits>>> {
-        monitors::all()
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants(Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]))
     }
 }
 

@@ -140,7 +140,7 @@ fn bad_settings_and_orders_are_refused() {
     for text in ["", "pay", "pay 1 to", "pay x to 7", "pay 1 to 9999999", "pay 1 into 7", "pay -1 to 7"] {
         assert!((entry.check_op)(text).is_err(), "{text}");
     }
-    assert!(entry.ops.iter().all(|op| (entry.check_op)(op).is_ok()));
+    assert!(entry.info.ops.iter().all(|op| (entry.check_op)(op).is_ok()));
 }
 
 #[test]

@@ -20,7 +20,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
@@ -124,6 +124,10 @@ pub enum Msg {
 }
 
 impl Ids {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        parts::scenario(Self::NAME, nodes.unwrap_or(4), 5, &["new {zipf:100}"])
+    }
+
     fn shard(&self, number: u64) -> NodeId {
         NodeId::server(1 + (number % u64::from(self.shards)) as u16)
     }
@@ -283,16 +287,19 @@ impl Protocol for Ids {
     type Ret = String;
     const NAME: &'static str = "ids";
     const TITLE: &'static str = "Unique ids";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Gives each row an id of its own: from one counter, at random, or from the client's clock";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("new {}", "add a row for user {}")];
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["new 1", "find"];
-    const BUTTONS: &'static [&'static str] = &["new 1", "find"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["new 1", "find"],
+        buttons: &["new 1", "find"],
+        spoken: &[("new {}", "add a row for user {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Ids, String> {
         parts::servers(nodes, 2..=1_000, "one counts, and the others are shards")?;
@@ -301,10 +308,6 @@ impl Protocol for Ids {
         within("bits", params.bits, 1..=63)?;
         parts::optional_waits(&[("timeout", params.timeout)])?;
         Ok(Ids { params, shards: nodes.servers - 1 })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        parts::scenario(Self::NAME, nodes.unwrap_or(4), 5, &["new {zipf:100}"])
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Self>) -> State {
@@ -335,6 +338,50 @@ impl Protocol for Ids {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // Random ids are unique only with some probability.
+        Promises::invariants((self.params.scheme != Scheme::Random).then_some(Hazards::ASYNCHRONOUS))
+            .option(&["scheme=flake", "scheme=sequential", "scheme=sequential block=10"])
+            .workload(&["new {n}", "new {n}", "find"])
+    }
+}
+
+impl Words for Ids {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Next(_) => {
+                message("Next", "next id?", format!("Give me {}.", counted(self.params.block, "id")))
+            }
+            Msg::Block(_, block) => {
+                let ids = [block.start, block.end - 1].iter().dedup().join(" to ");
+                message("Block", &ids, format!("Take {ids}."))
+            }
+            Msg::Insert(_, id) => {
+                message("Insert", format!("row {}", self.name(*id)), format!("Store row {}.", self.name(*id)))
+            }
+            Msg::Inserted(_, id) => {
+                message("Inserted", "stored", format!("Row {} is stored.", self.name(*id)))
+            }
+            Msg::Find(_, id) => message(
+                "Find",
+                format!("find {}", self.name(*id)),
+                format!("Is row {} here?", self.name(*id)),
+            ),
+            Msg::Found(_, true) => message("Found", "found", "The shard has the row."),
+            Msg::Found(_, false) => message("Found", "not here", "The shard does not have the row."),
+        }
+    }
+
+    fn describe_timer(&self, _: &Timer<()>) -> String {
+        "give up".to_owned()
+    }
+}
+
+impl Pictures for Ids {
     fn status(&self, state: &State, _: &Disk) -> Status {
         match state.me {
             A if self.params.scheme == Scheme::Sequential => role("counter", Weight::Thick),
@@ -366,53 +413,15 @@ impl Protocol for Ids {
         let rows = disk.rows.iter().map(|&id| Item::new(self.name(id))).collect_vec();
         if rows.is_empty() { Vec::new() } else { vec![Picture::set("rows", rows)] }
     }
+}
 
+impl Measures for Ids {
     fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
         if state.me == A || state.me.is_client() {
             Vec::new()
         } else {
             vec![Gauge::level("rows", disk.rows.len())]
         }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match msg {
-            Msg::Next(_) => {
-                message("Next", "next id?", format!("Give me {}.", counted(self.params.block, "id")))
-            }
-            Msg::Block(_, block) => {
-                let ids = [block.start, block.end - 1].iter().dedup().join(" to ");
-                message("Block", &ids, format!("Take {ids}."))
-            }
-            Msg::Insert(_, id) => {
-                message("Insert", format!("row {}", self.name(*id)), format!("Store row {}.", self.name(*id)))
-            }
-            Msg::Inserted(_, id) => {
-                message("Inserted", "stored", format!("Row {} is stored.", self.name(*id)))
-            }
-            Msg::Find(_, id) => message(
-                "Find",
-                format!("find {}", self.name(*id)),
-                format!("Is row {} here?", self.name(*id)),
-            ),
-            Msg::Found(_, true) => message("Found", "found", "The shard has the row."),
-            Msg::Found(_, false) => message("Found", "not here", "The shard does not have the row."),
-        }
-    }
-
-    fn describe_timer(&self, _: &Timer<()>) -> String {
-        "give up".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // Random ids are unique only with some probability.
-        Promises::invariants((self.params.scheme != Scheme::Random).then_some(Hazards::ASYNCHRONOUS))
-            .option(&["scheme=flake", "scheme=sequential", "scheme=sequential block=10"])
-            .workload(&["new {n}", "new {n}", "find"])
     }
 }
 

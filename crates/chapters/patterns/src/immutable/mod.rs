@@ -27,7 +27,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -151,6 +151,10 @@ impl Msg {
 }
 
 impl Immutable {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        parts::scenario(Self::NAME, nodes.unwrap_or(3), 4, &["put {zipf:4} {c}00{n}", "get {zipf:4}"])
+    }
+
     fn on_server(&self, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Self>) {
         let me = ctx.me();
         let pointer = ctx.stable().root;
@@ -282,16 +286,18 @@ impl Protocol for Immutable {
     type Ret = String;
     const NAME: &'static str = "immutable";
     const TITLE: &'static str = "Immutable values";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "Builds a linearizable store on weak storage, from blocks that never \
                                    change and one pointer to their root";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("put {} {}", "write key {}={}"), ("get {}", "read key {}")];
-    const OPS: &'static [&'static str] = &["put 1 5", "get 1"];
-    const BUTTONS: &'static [&'static str] = &["put 1 {n}", "get 1"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        ops: &["put 1 5", "get 1"],
+        buttons: &["put 1 {n}", "get 1"],
+        spoken: &[("put {} {}", "write key {}={}"), ("get {}", "read key {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Immutable, String> {
         parts::servers(nodes, 2..=100, "one keeps the pointer, and the others store blocks")?;
@@ -300,10 +306,6 @@ impl Protocol for Immutable {
         parts::optional_waits(&[("grace", params.grace), ("timeout", params.timeout)])?;
         let depth = (params.keys - 1).max(1).ilog(params.fanout) + 1;
         Ok(Immutable { params, depth })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        parts::scenario(Self::NAME, nodes.unwrap_or(3), 4, &["put {zipf:4} {c}00{n}", "get {zipf:4}"])
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Self>) -> State {
@@ -324,68 +326,22 @@ impl Protocol for Immutable {
         }
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        match state.me {
-            A => role("pointer", Weight::Thick),
-            me if me.is_client() => role("client", Weight::Thin),
-            _ => role("store", Weight::Thin),
-        }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
     }
 
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        match &state.client {
-            Some(client) => View::default().field("cache", client.cache.keys().join_or(" ", "empty")),
-            None if state.me == A => View::default()
-                .durable("root", disk.root.name.text_or("none"))
-                .durable("version", disk.root.version),
-            None => View::default().durable("holds", counted(disk.blocks.len(), "block")),
-        }
+    fn promises(&self) -> Promises {
+        // A slow reader can outlast any grace period. It then gets an error, never a wrong value.
+        Promises::invariants((self.params.grace == Ns::ZERO).then_some(Hazards::ASYNCHRONOUS))
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .sizes(&[2, 3, 4])
+            .option(&["grace=0", "grace=50ms"])
+            .option(&["cache=true", "cache=false"])
+            .workload(&["put 1 {c}00{n}", "get 1", "get 1", "put 3 {c}00{n}", "get 3"])
     }
+}
 
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        let (blocks, root, standing) = match state.and_then(|state| state.client.as_ref()) {
-            Some(client) => (&client.cache, client.root().unwrap_or_default(), Standing::Tentative),
-            None => (&disk.blocks, disk.root, Standing::Firm),
-        };
-        let root = root.name.map(|name| Picture::value("root", Item::new(name).standing(standing)));
-        // If names are reused, only the values tell two blocks of one name apart.
-        let item = |(name, block): (&Name, &Block)| {
-            let values = block.values().filter_map(|slot| match slot {
-                Slot::Value(value) if self.params.variant == Variant::Overwrite => Some(value),
-                _ => None,
-            });
-            match values.format(" ").to_string() {
-                values if values.is_empty() => Item::new(name),
-                values => Item::new(name).version(format!("holds {values}")),
-            }
-        };
-        (!blocks.is_empty())
-            .then(|| Picture::set("blocks", blocks.iter().map(item)))
-            .into_iter()
-            .chain(root)
-            .collect()
-    }
-
-    fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
-        match &state.client {
-            Some(client) => vec![Gauge::share("hit rate", client.hits, client.lookups)],
-            None if state.me == A => Vec::new(),
-            None => vec![Gauge::level("blocks", disk.blocks.len())],
-        }
-    }
-
-    fn call_of(&self, msg: &Msg) -> Option<OpId> {
-        msg.call()
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        Some(Kind::Tree)
-    }
-
-    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
-        tree::illustrate(self, run)
-    }
-
+impl Words for Immutable {
     fn describe(&self, msg: &Msg) -> MsgView {
         match msg {
             Msg::ReadRoot(_) => message("ReadRoot", "root?", "Which block is the root?"),
@@ -428,19 +384,71 @@ impl Protocol for Immutable {
     fn describe_timer(&self, timer: &Timer<u64>) -> String {
         timer.describe(|_| "collect garbage")
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
+impl Pictures for Immutable {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        match state.me {
+            A => role("pointer", Weight::Thick),
+            me if me.is_client() => role("client", Weight::Thin),
+            _ => role("store", Weight::Thin),
+        }
     }
 
-    fn promises(&self) -> Promises {
-        // A slow reader can outlast any grace period. It then gets an error, never a wrong value.
-        Promises::invariants((self.params.grace == Ns::ZERO).then_some(Hazards::ASYNCHRONOUS))
-            .model("linearizable", Hazards::ASYNCHRONOUS)
-            .sizes(&[2, 3, 4])
-            .option(&["grace=0", "grace=50ms"])
-            .option(&["cache=true", "cache=false"])
-            .workload(&["put 1 {c}00{n}", "get 1", "get 1", "put 3 {c}00{n}", "get 3"])
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        match &state.client {
+            Some(client) => View::default().field("cache", client.cache.keys().join_or(" ", "empty")),
+            None if state.me == A => View::default()
+                .durable("root", disk.root.name.text_or("none"))
+                .durable("version", disk.root.version),
+            None => View::default().durable("holds", counted(disk.blocks.len(), "block")),
+        }
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        let (blocks, root, standing) = match state.and_then(|state| state.client.as_ref()) {
+            Some(client) => (&client.cache, client.root().unwrap_or_default(), Standing::Tentative),
+            None => (&disk.blocks, disk.root, Standing::Firm),
+        };
+        let root = root.name.map(|name| Picture::value("root", Item::new(name).standing(standing)));
+        // If names are reused, only the values tell two blocks of one name apart.
+        let item = |(name, block): (&Name, &Block)| {
+            let values = block.values().filter_map(|slot| match slot {
+                Slot::Value(value) if self.params.variant == Variant::Overwrite => Some(value),
+                _ => None,
+            });
+            match values.format(" ").to_string() {
+                values if values.is_empty() => Item::new(name),
+                values => Item::new(name).version(format!("holds {values}")),
+            }
+        };
+        (!blocks.is_empty())
+            .then(|| Picture::set("blocks", blocks.iter().map(item)))
+            .into_iter()
+            .chain(root)
+            .collect()
+    }
+
+    fn illustration_kind(&self) -> Option<Kind> {
+        Some(Kind::Tree)
+    }
+
+    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
+        tree::illustrate(self, run)
+    }
+}
+
+impl Measures for Immutable {
+    fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
+        match &state.client {
+            Some(client) => vec![Gauge::share("hit rate", client.hits, client.lookups)],
+            None if state.me == A => Vec::new(),
+            None => vec![Gauge::level("blocks", disk.blocks.len())],
+        }
+    }
+
+    fn call_of(&self, msg: &Msg) -> Option<OpId> {
+        msg.call()
     }
 }
 

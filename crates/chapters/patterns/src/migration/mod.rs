@@ -20,7 +20,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{self, Scenario};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -143,6 +143,14 @@ pub enum Wait {
 }
 
 impl Migration {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let ops = ["put k{zipf:4} {c}{n}", "get k{zipf:4}"];
+        let mut usual = parts::scenario(Self::NAME, nodes.unwrap_or(3), 4, &ops);
+        let op = "migrate".to_owned();
+        usual.push(Ns::s(1), scenario::Action::Op { client: NodeId::client(0), op, node: None });
+        usual
+    }
+
     fn has_wrapper(&self) -> bool {
         self.params.wrapper || matches!(self.params.strategy, Strategy::HardCut | Strategy::Saga)
     }
@@ -252,16 +260,19 @@ impl Protocol for Migration {
     type Ret = String;
     const NAME: &'static str = "migration";
     const TITLE: &'static str = "Migration";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Moves data from an old store to a new one, and keeps the two the same while clients go on writing";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put k1 7", "get k1", "migrate"];
-    const BUTTONS: &'static [&'static str] = &["put k1 {n}", "migrate", "get k1"];
-    const OPERATOR_OPS: &'static [&'static str] = &["migrate"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["put k1 7", "get k1", "migrate"],
+        operator_ops: &["migrate"],
+        buttons: &["put k1 {n}", "migrate", "get k1"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Migration, String> {
         parts::servers(nodes, 3..=3, "the old store, the new store and the wrapper")?;
@@ -270,14 +281,6 @@ impl Protocol for Migration {
         let Params { reconcile, patience, timeout, .. } = params;
         parts::optional_waits(&[("reconcile", reconcile), ("patience", patience), ("timeout", timeout)])?;
         Ok(Migration { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let ops = ["put k{zipf:4} {c}{n}", "get k{zipf:4}"];
-        let mut usual = parts::scenario(Self::NAME, nodes.unwrap_or(3), 4, &ops);
-        let op = "migrate".to_owned();
-        usual.push(Ns::s(1), scenario::Action::Op { client: NodeId::client(0), op, node: None });
-        usual
     }
 
     fn disk(&self, node: NodeId) -> Disk {
@@ -334,6 +337,66 @@ impl Protocol for Migration {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // A writer that keeps its writes in memory must not crash.
+        let crashes =
+            [Hazard::Crash, Hazard::ManyCrashes, Hazard::Restart, Hazard::ClientCrash, Hazard::ClientRestart];
+        let under = match self.params.strategy {
+            Strategy::HardCut | Strategy::Saga => Some(Hazards::ASYNCHRONOUS),
+            Strategy::CompareAndSet => Some(Hazards::ASYNCHRONOUS.without(&crashes)),
+            Strategy::DualWrite => None,
+        };
+        Promises::invariants(under)
+            .option(&["strategy=saga", "strategy=hard-cut", "strategy=compare-and-set"])
+            .option(&["reconcile=0", "reconcile=200ms"])
+            .workload(&["put k1 {c}{n}", "put k4 {c}{n}", "get k1"])
+            .rare_ops(&["migrate"])
+    }
+}
+
+impl Words for Migration {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Request(_, op) => parts::request::<Self>(op),
+            Msg::Answer(_, answer) => parts::answer(answer),
+            Msg::Write(_, key, value, Guard::Follows(version)) => {
+                let sentence = format!("Set {key} to {value}, if it has version {}.", version - 1);
+                message("Write", format!("{key}={value} if v{}", version - 1), sentence)
+            }
+            Msg::Write(_, key, value, _) => {
+                message("Write", format!("{key}={value}"), format!("Set {key} to {value}."))
+            }
+            Msg::Written(_, version) => {
+                message("Written", "written", format!("The key has version {version}."))
+            }
+            Msg::Mismatch(_, version) => message(
+                "Mismatch",
+                format!("no: v{version}"),
+                format!("Not written: the key has version {version}."),
+            ),
+            Msg::Scan(_) => message("Scan", "scan", "Send the next batch of rows."),
+            Msg::Rows(_, rows) => {
+                let rows = counted(rows.len(), "row");
+                message("Rows", &rows, format!("The next batch has {rows}."))
+            }
+            Msg::Copy(_, rows) => {
+                let rows = counted(rows.len(), "row");
+                message("Copy", format!("copy {rows}"), format!("Store {rows}."))
+            }
+            Msg::Copied(_, last) => message("Copied", "copied", format!("The rows up to {last} are stored.")),
+        }
+    }
+
+    fn describe_timer(&self, timer: &Timer<Wait>) -> String {
+        timer.describe(|wait| if *wait == Wait::Copy { "copy" } else { "store is late" })
+    }
+}
+
+impl Pictures for Migration {
     fn status(&self, state: &State, disk: &Disk) -> Status {
         match state.me {
             A if disk.is_stopped => role("stopped", Weight::Dashed),
@@ -375,7 +438,9 @@ impl Protocol for Migration {
             .chain((!writes.is_empty()).then(|| Picture::set("writes", writes.iter().map(write))))
             .collect()
     }
+}
 
+impl Measures for Migration {
     fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
         match state.me {
             A | B => vec![Gauge::level("rows", disk.rows.len())],
@@ -390,61 +455,5 @@ impl Protocol for Migration {
             Msg::Written(id, _) | Msg::Mismatch(id, _) => Some(*id),
             Msg::Scan(_) | Msg::Rows(..) | Msg::Copy(..) | Msg::Copied(..) => None,
         }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match msg {
-            Msg::Request(_, op) => parts::request::<Self>(op),
-            Msg::Answer(_, answer) => parts::answer(answer),
-            Msg::Write(_, key, value, Guard::Follows(version)) => {
-                let sentence = format!("Set {key} to {value}, if it has version {}.", version - 1);
-                message("Write", format!("{key}={value} if v{}", version - 1), sentence)
-            }
-            Msg::Write(_, key, value, _) => {
-                message("Write", format!("{key}={value}"), format!("Set {key} to {value}."))
-            }
-            Msg::Written(_, version) => {
-                message("Written", "written", format!("The key has version {version}."))
-            }
-            Msg::Mismatch(_, version) => message(
-                "Mismatch",
-                format!("no: v{version}"),
-                format!("Not written: the key has version {version}."),
-            ),
-            Msg::Scan(_) => message("Scan", "scan", "Send the next batch of rows."),
-            Msg::Rows(_, rows) => {
-                let rows = counted(rows.len(), "row");
-                message("Rows", &rows, format!("The next batch has {rows}."))
-            }
-            Msg::Copy(_, rows) => {
-                let rows = counted(rows.len(), "row");
-                message("Copy", format!("copy {rows}"), format!("Store {rows}."))
-            }
-            Msg::Copied(_, last) => message("Copied", "copied", format!("The rows up to {last} are stored.")),
-        }
-    }
-
-    fn describe_timer(&self, timer: &Timer<Wait>) -> String {
-        timer.describe(|wait| if *wait == Wait::Copy { "copy" } else { "store is late" })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // A writer that keeps its writes in memory must not crash.
-        let crashes =
-            [Hazard::Crash, Hazard::ManyCrashes, Hazard::Restart, Hazard::ClientCrash, Hazard::ClientRestart];
-        let under = match self.params.strategy {
-            Strategy::HardCut | Strategy::Saga => Some(Hazards::ASYNCHRONOUS),
-            Strategy::CompareAndSet => Some(Hazards::ASYNCHRONOUS.without(&crashes)),
-            Strategy::DualWrite => None,
-        };
-        Promises::invariants(under)
-            .option(&["strategy=saga", "strategy=hard-cut", "strategy=compare-and-set"])
-            .option(&["reconcile=0", "reconcile=200ms"])
-            .workload(&["put k1 {c}{n}", "put k4 {c}{n}", "get k1"])
-            .rare_ops(&["migrate"])
     }
 }

@@ -25,7 +25,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -130,6 +130,10 @@ pub enum Msg {
 }
 
 impl Restore {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        parts::scenario(Self::NAME, nodes.unwrap_or(3), 5, &["pay 1 3", "pay 3 2", "pay 2 1"])
+    }
+
     fn on_primary(&self, state: &mut State, msg: &Msg, ctx: &mut Ctx<'_, Self>) {
         let Disk { mut data, position: (timeline, serial), .. } = ctx.stable().clone();
         match *msg {
@@ -322,21 +326,24 @@ impl Protocol for Restore {
     type Ret = String;
     const NAME: &'static str = "restore";
     const TITLE: &'static str = "Backup and restore";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Brings back data after a mistake: a replica repeats every write, but backups keep earlier states";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["pay 1 3", "delete-all", "backup", "restore 1"],
+        operator_ops: &["delete-all", "backup", "restore"],
+        buttons: &["pay 1 3", "delete-all", "restore 1"],
+        spoken: &[
         ("pay {} {}", "pay from account {} to {}"),
         ("delete-all", "delete all"),
         ("restore {}", "restore backup {}"),
-    ];
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["pay 1 3", "delete-all", "backup", "restore 1"];
-    const BUTTONS: &'static [&'static str] = &["pay 1 3", "delete-all", "restore 1"];
-    const OPERATOR_OPS: &'static [&'static str] = &["delete-all", "backup", "restore"];
+    ],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Restore, String> {
         parts::servers(nodes, 3..=3, "the primary, the replica and the archive")?;
@@ -344,10 +351,6 @@ impl Protocol for Restore {
         within("failing", params.failing, 0..=100)?;
         parts::optional_waits(&[("period", params.period), ("timeout", params.timeout)])?;
         Ok(Restore { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        parts::scenario(Self::NAME, nodes.unwrap_or(3), 5, &["pay 1 3", "pay 3 2", "pay 2 1"])
     }
 
     fn disk(&self, node: NodeId) -> Disk {
@@ -407,6 +410,54 @@ impl Protocol for Restore {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["period=1s", "period=200ms"]).rare_ops(&[
+            "backup",
+            "restore 1",
+            "delete-all",
+        ])
+    }
+}
+
+impl Words for Restore {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Request(_, op) => parts::request::<Self>(op),
+            Msg::Answer(_, answer) => parts::answer(answer),
+            Msg::Replicate(_, data) => {
+                let sentence =
+                    format!("The primary's accounts are: {}.", data.balances.iter().join_or(", ", "none"));
+                message("Replicate", "replicate", sentence)
+            }
+            Msg::Replicated(_) => {
+                MsgView { routine: true, ..message("Replicated", "stored", "The replica has it.") }
+            }
+            Msg::Read(copy, place) => message(
+                "Read",
+                format!("read {}", place + 1),
+                format!("Send account {} for copy {copy}.", place + 1),
+            ),
+            Msg::Row(_, place, balance, _) => {
+                let balance = balance.text_or("nothing");
+                message("Row", &balance, format!("Account {} has {balance}.", place + 1))
+            }
+            Msg::Load(_, _, data) => {
+                let payments = counted(data.payments, "payment");
+                message("Restore", "backup", format!("Replace all data with the backup that has {payments}."))
+            }
+        }
+    }
+
+    fn describe_timer(&self, timer: &Timer<()>) -> String {
+        timer.describe(|()| "next copy")
+    }
+}
+
+impl Pictures for Restore {
     fn status(&self, state: &State, _: &Disk) -> Status {
         match state.me {
             A => role("primary", Weight::Thick),
@@ -439,11 +490,6 @@ impl Protocol for Restore {
         if is_shown { vec![Picture::set("accounts", accounts)] } else { Vec::new() }
     }
 
-    fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
-        let payments = disk.backups.front().unwrap_or(&disk.data).payments;
-        if state.me.is_client() { Vec::new() } else { vec![Gauge::level("payments", payments as usize)] }
-    }
-
     fn illustration_kind(&self) -> Option<Kind> {
         Some(Kind::Intervals)
     }
@@ -451,49 +497,12 @@ impl Protocol for Restore {
     fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
         intervals::illustrate(run)
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match msg {
-            Msg::Request(_, op) => parts::request::<Self>(op),
-            Msg::Answer(_, answer) => parts::answer(answer),
-            Msg::Replicate(_, data) => {
-                let sentence =
-                    format!("The primary's accounts are: {}.", data.balances.iter().join_or(", ", "none"));
-                message("Replicate", "replicate", sentence)
-            }
-            Msg::Replicated(_) => {
-                MsgView { routine: true, ..message("Replicated", "stored", "The replica has it.") }
-            }
-            Msg::Read(copy, place) => message(
-                "Read",
-                format!("read {}", place + 1),
-                format!("Send account {} for copy {copy}.", place + 1),
-            ),
-            Msg::Row(_, place, balance, _) => {
-                let balance = balance.text_or("nothing");
-                message("Row", &balance, format!("Account {} has {balance}.", place + 1))
-            }
-            Msg::Load(_, _, data) => {
-                let payments = counted(data.payments, "payment");
-                message("Restore", "backup", format!("Replace all data with the backup that has {payments}."))
-            }
-        }
-    }
-
-    fn describe_timer(&self, timer: &Timer<()>) -> String {
-        timer.describe(|()| "next copy")
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default().option(&["period=1s", "period=200ms"]).rare_ops(&[
-            "backup",
-            "restore 1",
-            "delete-all",
-        ])
+impl Measures for Restore {
+    fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
+        let payments = disk.backups.front().unwrap_or(&disk.data).payments;
+        if state.me.is_client() { Vec::new() } else { vec![Gauge::level("payments", payments as usize)] }
     }
 }
 

@@ -26,7 +26,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{self, Scenario};
 use lightcone_sim::time::Ns;
 
@@ -147,6 +147,16 @@ pub enum Wait {
 }
 
 impl Sharding {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(5);
+        let mut usual = parts::scenario(Self::NAME, servers, 5, &["get {zipf:12}", "put {zipf:12} {c}{n}"]);
+        if servers >= 5 {
+            let op = "add-server E".to_owned();
+            usual.push(Ns::s(1), scenario::Action::Op { client: NodeId::client(0), op, node: None });
+        }
+        usual
+    }
+
     fn on_router(&self, state: &mut State, event: Event<'_, Self>, ctx: &mut Ctx<'_, Self>) {
         match event {
             Event::Message { msg: Msg::Request(id, op), .. } => {
@@ -273,23 +283,25 @@ impl Protocol for Sharding {
     type Ret = String;
     const NAME: &'static str = "sharding";
     const TITLE: &'static str = "Sharding";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "Spreads more keys than one machine can hold over several stores, and \
                                    moves them when a store joins or leaves";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        ops: &["get 1", "put 1 5", "grow 1 10", "add-server E", "remove-server B", "compact B"],
+        operator_ops: &["add-server", "remove-server", "compact"],
+        buttons: &["add-server E", "put 1 {n}", "get 1"],
+        spoken: &[
         ("put {} {}", "write key {}={}"),
         ("get {}", "read key {}"),
         ("grow {} {}", "grow key {} by {}"),
         ("add-server {}", "add server {}"),
         ("remove-server {}", "remove server {}"),
-    ];
-    const OPS: &'static [&'static str] =
-        &["get 1", "put 1 5", "grow 1 10", "add-server E", "remove-server B", "compact B"];
-    const BUTTONS: &'static [&'static str] = &["add-server E", "put 1 {n}", "get 1"];
-    const OPERATOR_OPS: &'static [&'static str] = &["add-server", "remove-server", "compact"];
+    ],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Sharding, String> {
         parts::servers(nodes, 2..=101, "one routes, and the others store")?;
@@ -301,16 +313,6 @@ impl Protocol for Sharding {
         let members = (1..nodes.servers).take(params.members.into()).map(NodeId::server).collect_vec();
         let owners = params.placement.owners(params.keys, params.points, &members, &[]).into();
         Ok(Sharding { params, first_map: Map { epoch: 1, members, owners } })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let servers = nodes.unwrap_or(5);
-        let mut usual = parts::scenario(Self::NAME, servers, 5, &["get {zipf:12}", "put {zipf:12} {c}{n}"]);
-        if servers >= 5 {
-            let op = "add-server E".to_owned();
-            usual.push(Ns::s(1), scenario::Action::Op { client: NodeId::client(0), op, node: None });
-        }
-        usual
     }
 
     fn disk(&self, node: NodeId) -> Disk {
@@ -347,6 +349,53 @@ impl Protocol for Sharding {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .sizes(&[3, 5])
+            .option(&["placement=ring", "placement=modulo", "placement=rendezvous", "placement=ranges"])
+            .option(&["work=0", "work=5ms memory=30 evict=true"])
+            .workload(&["put 1 {n}", "get 1", "grow 7 5", "add-server C", "remove-server C"])
+            .rare_ops(&["add-server {s}", "remove-server {s}"])
+    }
+}
+
+impl Words for Sharding {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Request(_, op) => parts::request::<Self>(op),
+            Msg::Answer(_, answer) => parts::answer(answer),
+            Msg::Map(Map { epoch, members, .. }) => {
+                let sentence = format!("Map {epoch} spreads the keys over {}.", members.iter().join(", "));
+                message("Map", format!("map {epoch}"), sentence)
+            }
+            Msg::HasMap(epoch) => message("HasMap", "has map", format!("The store has map {epoch}.")),
+            Msg::Move(map, shards) => {
+                let keys = counted(shards.len(), "key");
+                message(
+                    "Move",
+                    format!("{keys}, map {}", map.epoch),
+                    format!("Take {keys}, as map {} says.", map.epoch),
+                )
+            }
+            Msg::Taken(keys) => message(
+                "Taken",
+                "taken",
+                format!("The next owner has stored {}.", counted(keys.len(), "key")),
+            ),
+            Msg::Full(_) => message("Full", "full", "The store is out of memory."),
+        }
+    }
+
+    fn describe_timer(&self, timer: &Timer<Wait>) -> String {
+        timer.describe(|wait| if *wait == Wait::Work { "work" } else { "resend" })
+    }
+}
+
+impl Pictures for Sharding {
     fn status(&self, state: &State, disk: &Disk) -> Status {
         match state.me {
             me if me.is_client() => role("client", Weight::Thin),
@@ -386,6 +435,16 @@ impl Protocol for Sharding {
         keys.into_iter().chain(moved.map(|_| Picture::value("moved", Item::new(self.moved(disk))))).collect()
     }
 
+    fn illustration_kind(&self) -> Option<Kind> {
+        (self.params.placement == Placement::Ring).then_some(Kind::Ring)
+    }
+
+    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
+        ring::illustrate(self, run)
+    }
+}
+
+impl Measures for Sharding {
     fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
         if state.me == A || state.me.is_client() {
             return Vec::new();
@@ -400,57 +459,6 @@ impl Protocol for Sharding {
 
     fn call_of(&self, msg: &Msg) -> Option<OpId> {
         if let Msg::Request(id, _) | Msg::Answer(id, _) = msg { Some(*id) } else { None }
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        (self.params.placement == Placement::Ring).then_some(Kind::Ring)
-    }
-
-    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
-        ring::illustrate(self, run)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        match msg {
-            Msg::Request(_, op) => parts::request::<Self>(op),
-            Msg::Answer(_, answer) => parts::answer(answer),
-            Msg::Map(Map { epoch, members, .. }) => {
-                let sentence = format!("Map {epoch} spreads the keys over {}.", members.iter().join(", "));
-                message("Map", format!("map {epoch}"), sentence)
-            }
-            Msg::HasMap(epoch) => message("HasMap", "has map", format!("The store has map {epoch}.")),
-            Msg::Move(map, shards) => {
-                let keys = counted(shards.len(), "key");
-                message(
-                    "Move",
-                    format!("{keys}, map {}", map.epoch),
-                    format!("Take {keys}, as map {} says.", map.epoch),
-                )
-            }
-            Msg::Taken(keys) => message(
-                "Taken",
-                "taken",
-                format!("The next owner has stored {}.", counted(keys.len(), "key")),
-            ),
-            Msg::Full(_) => message("Full", "full", "The store is out of memory."),
-        }
-    }
-
-    fn describe_timer(&self, timer: &Timer<Wait>) -> String {
-        timer.describe(|wait| if *wait == Wait::Work { "work" } else { "resend" })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .sizes(&[3, 5])
-            .option(&["placement=ring", "placement=modulo", "placement=rendezvous", "placement=ranges"])
-            .option(&["work=0", "work=5ms memory=30 evict=true"])
-            .workload(&["put 1 {n}", "get 1", "grow 7 5", "add-server C", "remove-server C"])
-            .rare_ops(&["add-server {s}", "remove-server {s}"])
     }
 }
 

@@ -11,7 +11,7 @@ use serde_json::Value;
 
 /// A two-second scenario with 10 ms latency. Each call is (time in ms, client number from 1, operation).
 pub fn calling<P: Protocol>(params: Value, calls: &[(u64, u16, &str)]) -> Scenario {
-    let mut scenario = Scenario { until: Ns::s(2), script: Vec::new(), ..P::scenario(None) };
+    let mut scenario = Scenario { until: Ns::s(2), script: Vec::new(), ..default_scenario::<P>(None) };
     scenario.params = params.as_object().cloned().unwrap_or_default();
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     scenario.workload.ops.clear();

@@ -36,19 +36,19 @@ fn slow_each_rule_is_needed() {
 fn extreme_numbers_are_refused_or_run() {
     for entry in protocols().into_iter().map(|line| line.entry) {
         let usual = (entry.default_params)();
-        for (name, _) in entry.params.iter().filter(|(name, _)| usual[name].is_number()) {
+        for (name, _) in entry.info.params.iter().filter(|(name, _)| usual[name].is_number()) {
             for number in [0, 1, u32::MAX.into(), u64::MAX] {
                 let _ = open_with(&entry, with((entry.scenario)(None), name, number));
             }
         }
-        assert_eq!(usual.as_object().unwrap().len(), entry.params.len(), "{}", entry.name);
+        assert_eq!(usual.as_object().unwrap().len(), entry.info.params.len(), "{}", entry.name);
     }
 }
 
 #[test]
 fn an_operation_prints_as_it_was_written_and_a_wrong_one_gets_the_forms() {
     type Op = <Sharding as Protocol>::Op;
-    for text in Sharding::OPS {
+    for text in Sharding::INFO.ops {
         assert_eq!(text.parse::<Op>().unwrap().to_string(), *text);
     }
     for wrong in ["", "get", "get x", "get 1 2", "put 1 -1", "fetch 1"] {

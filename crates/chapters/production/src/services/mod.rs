@@ -31,7 +31,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::{CallResult, Gauge, Served};
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -198,6 +198,18 @@ impl Step<'_, '_> {
 }
 
 impl Services {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        examples::usual(nodes)
+    }
+
+    pub fn fit(scenario: &mut Scenario) {
+        let params = serde_json::from_value(scenario.params.clone().into()).ok();
+        let Some(system) = params.and_then(|params| System::new(&params, 1).ok()) else { return };
+        scenario.nodes = system.server_count();
+        scenario.names.retain(|node, _| node.is_client());
+        scenario.names.extend(system.names());
+    }
+
     fn role(&self, node: &Node) -> &Role {
         &self.system.roles[usize::from(node.role)]
     }
@@ -218,15 +230,18 @@ impl Protocol for Services {
     type Ret = Ret;
     const NAME: &'static str = "services";
     const TITLE: &'static str = "Services under load";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Shows how tiers of servers behave under load, with queues, timeouts, retries and load balancers";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        params: &[
         ("clients", "how clients call: timeout, attempts, retry budget and more"),
         ("tiers", "the tiers of servers: count, workers, work time, queue, calls to other tiers and more"),
-    ];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("get", "read")];
-    const OPS: &'static [&'static str] = &[
+    ],
+        scenario: Some(Self::scenario),
+        examples: examples::all,
+        fit: Self::fit,
+        ops: &[
         "get 1",
         "slow db 300%",
         "slow db 100%",
@@ -234,8 +249,12 @@ impl Protocol for Services {
         "fail web.1 0%",
         "restart db",
         "rollout web v2",
-    ];
-    const OPERATOR_OPS: &'static [&'static str] = op::VERBS;
+    ],
+        operator_ops: op::VERBS,
+        spoken: &[("get", "read")],
+        ..Info::NONE
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Services, String> {
         let system = System::new(&params, nodes.clients)?;
@@ -245,22 +264,6 @@ impl Protocol for Services {
                 Err(format!("the tiers have {count} servers, not {}: change a tier's `count`", nodes.servers))
             }
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        examples::usual(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        examples::all()
-    }
-
-    fn fit(scenario: &mut Scenario) {
-        let params = serde_json::from_value(scenario.params.clone().into()).ok();
-        let Some(system) = params.and_then(|params| System::new(&params, 1).ok()) else { return };
-        scenario.nodes = system.server_count();
-        scenario.names.retain(|node, _| node.is_client());
-        scenario.names.extend(system.names());
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Services>) -> Node {
@@ -291,44 +294,25 @@ impl Protocol for Services {
         step.settle();
     }
 
-    fn status(&self, node: &Node, _: &Disk) -> Status {
-        show::status(node)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Services>>> {
+        monitors::all()
     }
 
+    fn promises(&self) -> Promises {
+        Promises::invariants(Hazards::ALL)
+            .option(&[
+                r#"clients={"timeout":"80ms","attempts":3,"backoff":"20ms","jitter":"full","budget_percent":10}"#,
+                r#"clients={"to":"web","hedge":"30ms","deadline":"300ms","limit":2,"over_limit":"wait","breaker":2}"#,
+                r#"clients={"to":"web","fan":0,"enough":2,"timeout":"200ms","cache":2,"check_every":"200ms"}"#,
+            ])
+            .workload(&["get {n}", "get 1"])
+            .rare_ops(&["restart db", "slow db 500%", "hang web.2 50%", "rollout web v2"])
+    }
+}
+
+impl Words for Services {
     fn epoch_name(&self, version: u64) -> String {
         format!("v{version}")
-    }
-
-    fn view(&self, node: &Node, _: &Disk) -> View {
-        show::view(self.role(node), node)
-    }
-
-    fn pictures(&self, node: Option<&Node>, disk: &Disk) -> Vec<Picture> {
-        node.map_or(Vec::new(), |node| show::pictures(&self.system, self.role(node), node, disk))
-    }
-
-    fn gauges(&self, node: &Node, _: &Disk) -> Vec<Gauge> {
-        show::gauges(self.role(node), node)
-    }
-
-    fn unfinished(&self, node: &Node, now: Ns) -> Vec<Served> {
-        node.server.unfinished(now)
-    }
-
-    fn outcome(&self, ret: &Ret) -> Option<CallResult> {
-        if let Ret::Answer(answer, attempts) = *ret { Some(answer.outcome(attempts)) } else { None }
-    }
-
-    fn call_of(&self, msg: &Msg) -> Option<OpId> {
-        msg.call()
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        Some(Kind::Tiers)
-    }
-
-    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
-        Some(tiers::illustrate(&self.system, run))
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -343,19 +327,44 @@ impl Protocol for Services {
     fn describe_timer(&self, timer: &Timer) -> String {
         timer.name().to_owned()
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Services>>> {
-        monitors::all()
+impl Pictures for Services {
+    fn status(&self, node: &Node, _: &Disk) -> Status {
+        show::status(node)
     }
 
-    fn promises(&self) -> Promises {
-        Promises::invariants(Hazards::ALL)
-            .option(&[
-                r#"clients={"timeout":"80ms","attempts":3,"backoff":"20ms","jitter":"full","budget_percent":10}"#,
-                r#"clients={"to":"web","hedge":"30ms","deadline":"300ms","limit":2,"over_limit":"wait","breaker":2}"#,
-                r#"clients={"to":"web","fan":0,"enough":2,"timeout":"200ms","cache":2,"check_every":"200ms"}"#,
-            ])
-            .workload(&["get {n}", "get 1"])
-            .rare_ops(&["restart db", "slow db 500%", "hang web.2 50%", "rollout web v2"])
+    fn view(&self, node: &Node, _: &Disk) -> View {
+        show::view(self.role(node), node)
+    }
+
+    fn pictures(&self, node: Option<&Node>, disk: &Disk) -> Vec<Picture> {
+        node.map_or(Vec::new(), |node| show::pictures(&self.system, self.role(node), node, disk))
+    }
+
+    fn illustration_kind(&self) -> Option<Kind> {
+        Some(Kind::Tiers)
+    }
+
+    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
+        Some(tiers::illustrate(&self.system, run))
+    }
+}
+
+impl Measures for Services {
+    fn gauges(&self, node: &Node, _: &Disk) -> Vec<Gauge> {
+        show::gauges(self.role(node), node)
+    }
+
+    fn unfinished(&self, node: &Node, now: Ns) -> Vec<Served> {
+        node.server.unfinished(now)
+    }
+
+    fn outcome(&self, ret: &Ret) -> Option<CallResult> {
+        if let Ret::Answer(answer, attempts) = *ret { Some(answer.outcome(attempts)) } else { None }
+    }
+
+    fn call_of(&self, msg: &Msg) -> Option<OpId> {
+        msg.call()
     }
 }

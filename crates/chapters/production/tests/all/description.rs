@@ -85,7 +85,7 @@ fn the_manual_has_every_field() {
 #[test]
 fn operations_read_back_and_wrong_ones_are_refused() {
     let parse = |text: &str| text.parse::<<Services as Protocol>::Op>().map(|op| op.to_string());
-    for text in Services::OPS.iter().chain(&["report", "hang db 5% of keys", "undrain web.2", "flag ads off"])
+    for text in Services::INFO.ops.iter().chain(&["report", "hang db 5% of keys", "undrain web.2", "flag ads off"])
     {
         assert_eq!(parse(text).as_deref(), Ok(*text));
     }

@@ -11,7 +11,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 
 use crate::{Consistent, HasManagers, LATER, RmState, Rules, SOON, enable, insert, quiet, set};
@@ -106,6 +106,16 @@ pub enum Rule {
 }
 
 impl PaxosCommit {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let nodes = nodes.unwrap_or(6);
+        let mut scenario = quiet::<PaxosCommit>(nodes);
+        if nodes < 6 {
+            // Drop a resource manager to leave more servers for acceptors.
+            scenario.params.insert("rms".to_owned(), 1.into());
+        }
+        scenario
+    }
+
     fn majority(&self) -> usize {
         usize::from(self.acceptors) / 2 + 1
     }
@@ -290,10 +300,13 @@ impl Protocol for PaxosCommit {
     type Ret = &'static str;
     const NAME: &'static str = "paxos_commit";
     const TITLE: &'static str = "Paxos Commit (PaxosCommit)";
-    const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str = "Acceptors agree on whether each resource manager is prepared, so a leader that restarts can finish the commit";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
+    const INFO: Info = Info {
+        chapter: super::CHAPTER,
+        scenario: Some(Self::scenario),
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<PaxosCommit, String> {
         let acceptors = nodes.servers.checked_sub(params.rms.saturating_add(1)).filter(|&count| count > 0);
@@ -302,16 +315,6 @@ impl Protocol for PaxosCommit {
             (Some(_), ..) => Err("there are 1 to 32 ballots and at least one resource manager".to_owned()),
             (None, ..) => Err("there must be the resource managers, an acceptor and a leader".to_owned()),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let nodes = nodes.unwrap_or(6);
-        let mut scenario = quiet::<PaxosCommit>(nodes);
-        if nodes < 6 {
-            // Drop a resource manager to leave more servers for acceptors.
-            scenario.params.insert("rms".to_owned(), 1.into());
-        }
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, PaxosCommit>) -> State {
@@ -338,6 +341,67 @@ impl Protocol for PaxosCommit {
         enable(ctx, &was, self.enabled(state));
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<PaxosCommit>>> {
+        vec![Box::new(Consistent::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // The specification has no disks and no restarts.
+        Promises::invariants(hunted::NO_RESTART)
+    }
+}
+
+impl Words for PaxosCommit {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let rm = |ins: u16| NodeId::server(ins);
+        let (kind, label, sentence, epoch) = match *msg {
+            Msg::Phase1a { ins, bal } => (
+                "1a",
+                format!("1a {}: {bal}", rm(ins)),
+                format!("Ballot {bal} of {}'s instance begins. What have you voted for?", rm(ins)),
+                Some(bal),
+            ),
+            Msg::Phase1b { ins, mbal, vote } => {
+                let voted = vote.map_or("I have not voted".to_owned(), |(bal, val)| {
+                    format!("my last vote was “{}”, in ballot {bal}", val.word())
+                });
+                let sentence =
+                    format!("In {}'s instance I vote in no ballot below {mbal}; {voted}.", rm(ins));
+                ("1b", format!("1b {}: {mbal}", rm(ins)), sentence, Some(mbal))
+            }
+            Msg::Phase2a { ins, bal, val } => (
+                "2a",
+                format!("2a {} {}", rm(ins), val.word()),
+                format!("Vote in ballot {bal} that {} is {}.", rm(ins), val.word()),
+                Some(bal),
+            ),
+            Msg::Phase2b { ins, bal, val } => (
+                "2b",
+                format!("2b {} {}", rm(ins), val.word()),
+                format!("I have voted in ballot {bal} that {} is {}.", rm(ins), val.word()),
+                Some(bal),
+            ),
+            Msg::Commit => ("Commit", "Commit".to_owned(), "All are prepared. Commit.".to_owned(), None),
+            Msg::Abort => ("Abort", "Abort".to_owned(), "One has aborted. Abort.".to_owned(), None),
+        };
+        MsgView { kind, label, sentence, epoch: epoch.map(u64::from), routine: false }
+    }
+
+    fn describe_timer(&self, rule: &Rule) -> String {
+        match rule {
+            Rule::Prepare => "prepares".to_owned(),
+            Rule::ChooseToAbort => "aborts by itself".to_owned(),
+            Rule::Phase1a { ins, bal } => format!("begins ballot {bal} for {}", NodeId::server(*ins)),
+            Rule::Phase2a { ins, bal, val } => {
+                format!("proposes “{}” for {} in ballot {bal}", val.word(), NodeId::server(*ins))
+            }
+            Rule::DecideCommit => "commits".to_owned(),
+            Rule::DecideAbort => "aborts".to_owned(),
+        }
+    }
+}
+
+impl Pictures for PaxosCommit {
     fn status(&self, state: &State, (): &()) -> Status {
         match state {
             State::Rm(state) => state.status(),
@@ -392,63 +456,6 @@ impl Protocol for PaxosCommit {
             }
             _ => Vec::new(),
         }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let rm = |ins: u16| NodeId::server(ins);
-        let (kind, label, sentence, epoch) = match *msg {
-            Msg::Phase1a { ins, bal } => (
-                "1a",
-                format!("1a {}: {bal}", rm(ins)),
-                format!("Ballot {bal} of {}'s instance begins. What have you voted for?", rm(ins)),
-                Some(bal),
-            ),
-            Msg::Phase1b { ins, mbal, vote } => {
-                let voted = vote.map_or("I have not voted".to_owned(), |(bal, val)| {
-                    format!("my last vote was “{}”, in ballot {bal}", val.word())
-                });
-                let sentence =
-                    format!("In {}'s instance I vote in no ballot below {mbal}; {voted}.", rm(ins));
-                ("1b", format!("1b {}: {mbal}", rm(ins)), sentence, Some(mbal))
-            }
-            Msg::Phase2a { ins, bal, val } => (
-                "2a",
-                format!("2a {} {}", rm(ins), val.word()),
-                format!("Vote in ballot {bal} that {} is {}.", rm(ins), val.word()),
-                Some(bal),
-            ),
-            Msg::Phase2b { ins, bal, val } => (
-                "2b",
-                format!("2b {} {}", rm(ins), val.word()),
-                format!("I have voted in ballot {bal} that {} is {}.", rm(ins), val.word()),
-                Some(bal),
-            ),
-            Msg::Commit => ("Commit", "Commit".to_owned(), "All are prepared. Commit.".to_owned(), None),
-            Msg::Abort => ("Abort", "Abort".to_owned(), "One has aborted. Abort.".to_owned(), None),
-        };
-        MsgView { kind, label, sentence, epoch: epoch.map(u64::from), routine: false }
-    }
-
-    fn describe_timer(&self, rule: &Rule) -> String {
-        match rule {
-            Rule::Prepare => "prepares".to_owned(),
-            Rule::ChooseToAbort => "aborts by itself".to_owned(),
-            Rule::Phase1a { ins, bal } => format!("begins ballot {bal} for {}", NodeId::server(*ins)),
-            Rule::Phase2a { ins, bal, val } => {
-                format!("proposes “{}” for {} in ballot {bal}", val.word(), NodeId::server(*ins))
-            }
-            Rule::DecideCommit => "commits".to_owned(),
-            Rule::DecideAbort => "aborts".to_owned(),
-        }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<PaxosCommit>>> {
-        vec![Box::new(Consistent::default())]
-    }
-
-    fn promises(&self) -> Promises {
-        // The specification has no disks and no restarts.
-        Promises::invariants(hunted::NO_RESTART)
     }
 }
 

@@ -35,7 +35,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -133,6 +133,12 @@ pub enum State {
 }
 
 impl Cache {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = register::usual_scenario(Cache::NAME, Some(nodes.unwrap_or(2)), 2);
+        scenario.workload.ops.iter_mut().filter(|op| op.op.starts_with("get")).for_each(|op| op.weight = 3);
+        scenario
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -157,14 +163,17 @@ impl Protocol for Cache {
 
     const NAME: &'static str = "cache";
     const TITLE: &'static str = "Look-aside cache";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Takes reads off a database: readers fill a cache, and writers delete old values from it";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["get x", "put x 1", "put x 2"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["get x", "put x 1", "put x 2"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Cache, String> {
         if nodes.servers < 2 {
@@ -179,12 +188,6 @@ impl Protocol for Cache {
             }
         }
         Ok(Cache { params, caches: nodes.servers - 1 })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = register::usual_scenario(Cache::NAME, Some(nodes.unwrap_or(2)), 2);
-        scenario.workload.ops.iter_mut().filter(|op| op.op.starts_with("get")).for_each(|op| op.weight = 3);
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Cache>) -> State {
@@ -211,6 +214,39 @@ impl Protocol for Cache {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Cache>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // A writer that crashes between its two steps leaves the old value in the cache.
+        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::ClientCrash, Hazard::ClientRestart]);
+        Promises::invariants(self.params.leases.then_some(under))
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[2, 3])
+            .option(&["ttl=300ms"])
+            .option(&["query=20ms"])
+            .workload(hunted::REGISTERS)
+            .workload(&["get x", "put x {c}.{n}", "put x invalid"])
+    }
+}
+
+impl Words for Cache {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Patience(_) => register::DESCRIBE_PATIENCE.to_owned(),
+            Timer::Retry(_) => "ask again".to_owned(),
+            Timer::Expire(key) => format!("{key} expires"),
+            Timer::Finish(_) => "query done".to_owned(),
+        }
+    }
+}
+
+impl Pictures for Cache {
     fn status(&self, state: &State, _: &Stable) -> Status {
         match state {
             State::Cache(_) => role("cache", Weight::Thin),
@@ -226,7 +262,9 @@ impl Protocol for Cache {
     fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
         describe::pictures(state, stable)
     }
+}
 
+impl Measures for Cache {
     fn gauges(&self, state: &State, _: &Stable) -> Vec<Gauge> {
         match state {
             State::Cache(cache) => vec![Gauge::share("hit rate", cache.hits, cache.gets)],
@@ -241,36 +279,7 @@ impl Protocol for Cache {
         Some(msg.call)
     }
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Patience(_) => register::DESCRIBE_PATIENCE.to_owned(),
-            Timer::Retry(_) => "ask again".to_owned(),
-            Timer::Expire(key) => format!("{key} expires"),
-            Timer::Finish(_) => "query done".to_owned(),
-        }
-    }
-
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Cache>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // A writer that crashes between its two steps leaves the old value in the cache.
-        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::ClientCrash, Hazard::ClientRestart]);
-        Promises::invariants(self.params.leases.then_some(under))
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[2, 3])
-            .option(&["ttl=300ms"])
-            .option(&["query=20ms"])
-            .workload(hunted::REGISTERS)
-            .workload(&["get x", "put x {c}.{n}", "put x invalid"])
     }
 }

@@ -26,7 +26,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Rank, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -162,6 +162,12 @@ fn read(log: &Log, applied: u64, id: OpId, key: &ecow::EcoString) -> Msg {
 }
 
 impl Failover {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = register::usual_scenario(Self::NAME, nodes, 1);
+        scenario.workload.every = Ns::ms(300);
+        scenario
+    }
+
     /// Each epoch belongs to one server: the first to A, the second to B.
     fn primary_of(&self, epoch: u32) -> NodeId {
         NodeId::server((epoch.saturating_sub(1) % u32::from(self.servers)) as u16)
@@ -203,14 +209,17 @@ impl Protocol for Failover {
     type Ret = String;
     const NAME: &'static str = "failover";
     const TITLE: &'static str = "Replicas with failover";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Keeps a database available: replicas copy a primary, and elect another when it falls silent";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["put x 1", "put y 2", "get x", "tally"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["put x 1", "put y 2", "get x", "tally"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(mut params: Params, nodes: Nodes) -> Result<Failover, String> {
         let Some(replicas) = nodes.servers.checked_sub(1) else {
@@ -227,12 +236,6 @@ impl Protocol for Failover {
         params.wait_for = params.wait_for.min(replicas);
         params.min_replicas = params.min_replicas.min(replicas);
         Ok(Failover { params, servers: nodes.servers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = register::usual_scenario(Self::NAME, nodes, 1);
-        scenario.workload.every = Ns::ms(300);
-        scenario
     }
 
     fn disk(&self, _: NodeId) -> Disk {
@@ -281,49 +284,29 @@ impl Protocol for Failover {
         }
     }
 
-    fn status(&self, state: &State, disk: &Disk) -> Status {
-        let (role, weight) = match state {
-            State::Client(_) => return role("client", Weight::Thin),
-            State::Primary(_) => ("primary", Weight::Thick),
-            State::Replica(replica) if replica.has_diverged => ("diverged", Weight::Dashed),
-            State::Replica(_) => ("replica", Weight::Thin),
-        };
-        Status { role, weight, epoch: Some(u64::from(disk.log.epoch)) }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Failover>>> {
+        invariants::monitors()
     }
 
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        if let State::Client(client) = state {
-            return client.view();
-        }
-        View::default()
-            .durable("epoch", disk.epoch)
-            .durable("writes", disk.log.len())
-            .durable("last write", disk.log.entries.last().text_or("none"))
-            .field("applied", Self::applied(Some(state), disk))
-            .durable("last discarded", disk.discarded.len())
+    fn promises(&self) -> Promises {
+        let params = &self.params;
+        let copies = if params.wait_max == Ns::ZERO { params.wait_for + 1 } else { 1 };
+        let quorums_meet = usize::from(copies) + self.majority() > usize::from(self.servers);
+        let is_applied_everywhere =
+            copies == self.servers && (params.wait_applied || params.apply == Ns::ZERO);
+        Promises::invariants(quorums_meet.then_some(Hazards::ASYNCHRONOUS))
+            .invariant(invariants::OWN_WRITES, is_applied_everywhere.then_some(Hazards::ASYNCHRONOUS))
+            .service(params.discard.then_some(Hazards::ASYNCHRONOUS))
+            .sizes(&[3, 3, 5])
+            .option(&["wait_for=1", "wait_for=2"])
+            .option(&["apply=20ms"])
+            .option(&["wait_applied=true"])
+            .option(&["min_replicas=1"])
+            .workload(hunted::REGISTERS)
     }
+}
 
-    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
-        Some(disk.log.view(Self::applied(state, disk), before, count))
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        if let Some(State::Client(client)) = state {
-            return client.tally.iter().map(|tally| tally.picture()).collect();
-        }
-        let mut store = Map::new();
-        for entry in disk.log.entries.iter().take(Self::applied(state, disk) as usize) {
-            store.insert(&entry.key, entry);
-        }
-        let discarded = disk.discarded.iter().map(|entry| Item::new(entry).standing(Standing::Gone));
-        vec![Picture::set("store", store.values().map(Item::new).chain(discarded))]
-    }
-
-    fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
-        let State::Replica(replica) = state else { return Vec::new() };
-        vec![Gauge::level("lag", (disk.log.len() - replica.applied) as usize)]
-    }
-
+impl Words for Failover {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (view, epoch) = match msg {
             Msg::Ask(_, Op::Register(op)) => return register::describe_ask(op),
@@ -377,25 +360,51 @@ impl Protocol for Failover {
     fn awaited(&self, timer: &Timer) -> Option<Awaited> {
         matches!(timer, Timer::Silence).then_some(Awaited::Message)
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Failover>>> {
-        invariants::monitors()
+impl Pictures for Failover {
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        let (role, weight) = match state {
+            State::Client(_) => return role("client", Weight::Thin),
+            State::Primary(_) => ("primary", Weight::Thick),
+            State::Replica(replica) if replica.has_diverged => ("diverged", Weight::Dashed),
+            State::Replica(_) => ("replica", Weight::Thin),
+        };
+        Status { role, weight, epoch: Some(u64::from(disk.log.epoch)) }
     }
 
-    fn promises(&self) -> Promises {
-        let params = &self.params;
-        let copies = if params.wait_max == Ns::ZERO { params.wait_for + 1 } else { 1 };
-        let quorums_meet = usize::from(copies) + self.majority() > usize::from(self.servers);
-        let is_applied_everywhere =
-            copies == self.servers && (params.wait_applied || params.apply == Ns::ZERO);
-        Promises::invariants(quorums_meet.then_some(Hazards::ASYNCHRONOUS))
-            .invariant(invariants::OWN_WRITES, is_applied_everywhere.then_some(Hazards::ASYNCHRONOUS))
-            .service(params.discard.then_some(Hazards::ASYNCHRONOUS))
-            .sizes(&[3, 3, 5])
-            .option(&["wait_for=1", "wait_for=2"])
-            .option(&["apply=20ms"])
-            .option(&["wait_applied=true"])
-            .option(&["min_replicas=1"])
-            .workload(hunted::REGISTERS)
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        if let State::Client(client) = state {
+            return client.view();
+        }
+        View::default()
+            .durable("epoch", disk.epoch)
+            .durable("writes", disk.log.len())
+            .durable("last write", disk.log.entries.last().text_or("none"))
+            .field("applied", Self::applied(Some(state), disk))
+            .durable("last discarded", disk.discarded.len())
+    }
+
+    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
+        Some(disk.log.view(Self::applied(state, disk), before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        if let Some(State::Client(client)) = state {
+            return client.tally.iter().map(|tally| tally.picture()).collect();
+        }
+        let mut store = Map::new();
+        for entry in disk.log.entries.iter().take(Self::applied(state, disk) as usize) {
+            store.insert(&entry.key, entry);
+        }
+        let discarded = disk.discarded.iter().map(|entry| Item::new(entry).standing(Standing::Gone));
+        vec![Picture::set("store", store.values().map(Item::new).chain(discarded))]
+    }
+}
+
+impl Measures for Failover {
+    fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
+        let State::Replica(replica) = state else { return Vec::new() };
+        vec![Gauge::level("lag", (disk.log.len() - replica.applied) as usize)]
     }
 }

@@ -30,7 +30,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
@@ -191,6 +191,14 @@ fn listed(documents: &[Document]) -> String {
 }
 
 impl Index {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.workload.every = Ns::ms(200);
+        let ops = ["index m10{n}", "search 0 2", "search 2 2"];
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+        scenario
+    }
+
     fn shard_of(&self, Document(letter, _): Document) -> u16 {
         (letter as u16 - u16::from(b'a')) % self.shards
     }
@@ -351,16 +359,18 @@ impl Protocol for Index {
     type Ret = Ret;
     const NAME: &'static str = "index";
     const TITLE: &'static str = "Search index";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Searches documents that are spread over shards, and merges their best hits into one page";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("search 0 {}", "search the best {}"), ("search {} {}", "search past {} for {} more")];
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["index m95", "find m95", "search 0 2", "search 2 2"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["index m95", "find m95", "search 0 2", "search 2 2"],
+        spoken: &[("search 0 {}", "search the best {}"), ("search {} {}", "search past {} for {} more")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Index, String> {
         if nodes.servers < 2 {
@@ -371,14 +381,6 @@ impl Protocol for Index {
         }
         waits::check(&[("refresh", params.refresh), ("deadline", params.deadline)])?;
         Ok(Index { servers: nodes.servers, shards: ((nodes.servers - 1) / params.copies).max(1), params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
-        scenario.workload.every = Ns::ms(200);
-        let ops = ["index m10{n}", "search 0 2", "search 2 2"];
-        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-        scenario
     }
 
     fn disk(&self, node: NodeId) -> Disk {
@@ -412,6 +414,56 @@ impl Protocol for Index {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Index>>> {
+        explored::monitors()
+    }
+
+    fn checks(&self, invariant: &str) -> bool {
+        invariant != invariants::RANK_ALIKE || self.servers - 1 > self.shards
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(Hazards::ASYNCHRONOUS)
+            .invariant(invariants::RANK_ALIKE, self.params.tiebreak.then_some(Hazards::ASYNCHRONOUS))
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 5])
+            .option(&["tiebreak=true"])
+            .option(&["sticky=true"])
+            .workload(&["index m9{n}", "index o9{n}", "find m91", "search 0 2"])
+            .workload(&["search 0 2", "search 2 2", "search 1 4"])
+    }
+}
+
+impl Words for Index {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {}.", call_words::<Index>(op))),
+            Msg::Scatter(_, Op::Search(from, size)) if self.params.variant == Variant::Correct => {
+                ("scatter", format!("best {}?", from + size), format!("Send your best {} hits.", from + size))
+            }
+            Msg::Scatter(_, op) => {
+                ("scatter", op.to_string(), format!("Please {} in your copy.", call_words::<Index>(op)))
+            }
+            Msg::Hits(_, hits) => ("hits", listed(hits), format!("My copy has: {}.", listed(hits))),
+            Msg::Answer(_, Ret::Page(shards, all, page)) => {
+                ("answer", listed(page), format!("From {shards} of {all} shards: {}.", listed(page)))
+            }
+            Msg::Answer(_, ret) => ("answer", ret.to_string(), format!("The result is: {ret}.")),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Refresh => "refresh",
+            Timer::Deadline(_) => "deadline",
+            Timer::Patience => "the client's patience",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Index {
     fn status(&self, state: &State, _: &Disk) -> Status {
         let (role, weight) = match state {
             State::Coordinator(_) => ("gathers", Weight::Thick),
@@ -440,40 +492,15 @@ impl Protocol for Index {
             Picture::timer("refresh", self.describe_timer(&Timer::Refresh)),
         ]
     }
+}
 
+impl Measures for Index {
     fn gauges(&self, state: &State, disk: &Disk) -> Vec<Gauge> {
         match state {
             State::Coordinator(coordinator) => vec![Gauge::total("hits fetched", coordinator.fetched)],
             State::Copy(visible) => vec![Gauge::level("lag", disk.len() - visible)],
             State::Client(..) => Vec::new(),
         }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {}.", call_words::<Index>(op))),
-            Msg::Scatter(_, Op::Search(from, size)) if self.params.variant == Variant::Correct => {
-                ("scatter", format!("best {}?", from + size), format!("Send your best {} hits.", from + size))
-            }
-            Msg::Scatter(_, op) => {
-                ("scatter", op.to_string(), format!("Please {} in your copy.", call_words::<Index>(op)))
-            }
-            Msg::Hits(_, hits) => ("hits", listed(hits), format!("My copy has: {}.", listed(hits))),
-            Msg::Answer(_, Ret::Page(shards, all, page)) => {
-                ("answer", listed(page), format!("From {shards} of {all} shards: {}.", listed(page)))
-            }
-            Msg::Answer(_, ret) => ("answer", ret.to_string(), format!("The result is: {ret}.")),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Refresh => "refresh",
-            Timer::Deadline(_) => "deadline",
-            Timer::Patience => "the client's patience",
-        }
-        .to_owned()
     }
 
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
@@ -483,24 +510,5 @@ impl Protocol for Index {
             Ret::Page(shards, all, _) => call::Answer::value(ret).covering(shards.into(), all.into()),
             Ret::NoAnswer => CallStatus::Unknown.into(),
         })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Index>>> {
-        explored::monitors()
-    }
-
-    fn checks(&self, invariant: &str) -> bool {
-        invariant != invariants::RANK_ALIKE || self.servers - 1 > self.shards
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants(Hazards::ASYNCHRONOUS)
-            .invariant(invariants::RANK_ALIKE, self.params.tiebreak.then_some(Hazards::ASYNCHRONOUS))
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[3, 5])
-            .option(&["tiebreak=true"])
-            .option(&["sticky=true"])
-            .workload(&["index m9{n}", "index o9{n}", "find m91", "search 0 2"])
-            .workload(&["search 0 2", "search 2 2", "search 1 4"])
     }
 }

@@ -40,7 +40,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -116,6 +116,13 @@ pub enum State {
 }
 
 impl Kafka {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Kafka::NAME, nodes.unwrap_or(4)) };
+        scenario.workload.every = Ns::ms(200);
+        scenario.workload.ops = vec![WeightedOp { op: "send {c}.{n}".to_owned(), weight: 1 }];
+        scenario
+    }
+
     fn controller(&self) -> NodeId {
         NodeId::server(self.brokers)
     }
@@ -136,14 +143,17 @@ impl Protocol for Kafka {
 
     const NAME: &'static str = "kafka";
     const TITLE: &'static str = "Kafka's replication";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Keeps a log of messages on several brokers: a record is committed when all in-sync replicas have it";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["send m1", "send m2", "count"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["send m1", "send m2", "count"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Kafka, String> {
         let brokers = nodes.servers.saturating_sub(1);
@@ -157,13 +167,6 @@ impl Protocol for Kafka {
             ));
         }
         Ok(Kafka { params, brokers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Kafka::NAME, nodes.unwrap_or(4)) };
-        scenario.workload.every = Ns::ms(200);
-        scenario.workload.ops = vec![WeightedOp { op: "send {c}.{n}".to_owned(), weight: 1 }];
-        scenario
     }
 
     fn disk(&self, _: NodeId) -> Stable {
@@ -188,6 +191,36 @@ impl Protocol for Kafka {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Kafka>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        let is_safe = self.params.acks == Acks::All && !self.params.unclean;
+        Promises::invariants(is_safe.then_some(Hazards::ASYNCHRONOUS))
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 4])
+            .option(&["min_insync=2"])
+            .rare_ops(&["count"])
+    }
+}
+
+impl Words for Kafka {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Patience => DESCRIBE_PATIENCE.to_owned(),
+            Timer::Beat => "heartbeat".to_owned(),
+            Timer::Lag(follower) => format!("{follower} lags"),
+            Timer::Silent(broker) => format!("{broker} is silent"),
+        }
+    }
+}
+
+impl Pictures for Kafka {
     fn status(&self, state: &State, stable: &Stable) -> Status {
         describe::status(state, stable)
     }
@@ -204,6 +237,16 @@ impl Protocol for Kafka {
         describe::pictures(state, stable)
     }
 
+    fn illustration_kind(&self) -> Option<Kind> {
+        Some(Kind::Intervals)
+    }
+
+    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
+        Some(intervals::illustrate(self, run))
+    }
+}
+
+impl Measures for Kafka {
     fn gauges(&self, state: &State, stable: &Stable) -> Vec<Gauge> {
         match state {
             State::Broker(_) => {
@@ -212,39 +255,5 @@ impl Protocol for Kafka {
             State::Controller(_) => vec![Gauge::level("in sync", stable.metadata.isr.len())],
             State::Producer(_) => Vec::new(),
         }
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        Some(Kind::Intervals)
-    }
-
-    fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
-        Some(intervals::illustrate(self, run))
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Patience => DESCRIBE_PATIENCE.to_owned(),
-            Timer::Beat => "heartbeat".to_owned(),
-            Timer::Lag(follower) => format!("{follower} lags"),
-            Timer::Silent(broker) => format!("{broker} is silent"),
-        }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Kafka>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        let is_safe = self.params.acks == Acks::All && !self.params.unclean;
-        Promises::invariants(is_safe.then_some(Hazards::ASYNCHRONOUS))
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[3, 4])
-            .option(&["min_insync=2"])
-            .rare_ops(&["count"])
     }
 }

@@ -27,7 +27,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
@@ -77,6 +77,16 @@ pub enum State {
 }
 
 impl Locks {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Locks::NAME, nodes.unwrap_or(4)) };
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(100);
+        scenario.workload.start = Ns::ms(500); // Zab has a leader by then.
+        let ops = [("lock", 2), ("write {c}.{n}", 2), ("unlock", 1)];
+        scenario.workload.ops = ops.map(|(op, weight)| WeightedOp { op: op.to_owned(), weight }).to_vec();
+        scenario
+    }
+
     fn storage(&self) -> NodeId {
         NodeId::server(self.ensemble)
     }
@@ -93,13 +103,16 @@ impl Protocol for Locks {
 
     const NAME: &'static str = "locks";
     const TITLE: &'static str = "Locks and sessions";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "ZooKeeper lets one client at a time write to storage, and frees the lock if its holder falls silent";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &'static [&'static str] = &["lock", "write 1", "unlock"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        ops: &["lock", "write 1", "unlock"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Locks, String> {
         if nodes.servers < 2 {
@@ -111,16 +124,6 @@ impl Protocol for Locks {
         let ensemble = nodes.servers - 1;
         let zab = Zab::new(zab::Params::default(), Nodes { servers: ensemble, ..nodes })?;
         Ok(Locks { params, zab, ensemble })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Locks::NAME, nodes.unwrap_or(4)) };
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(100);
-        scenario.workload.start = Ns::ms(500); // Zab has a leader by then.
-        let ops = [("lock", 2), ("write {c}.{n}", 2), ("unlock", 1)];
-        scenario.workload.ops = ops.map(|(op, weight)| WeightedOp { op: op.to_owned(), weight }).to_vec();
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Locks>) -> State {
@@ -139,6 +142,34 @@ impl Protocol for Locks {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Locks>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // Service is not promised: a holder may keep the lock for ever.
+        Promises::default()
+            .sizes(&[2, 4])
+            // Also hunt with short sessions: few injected faults outlast the default timeout.
+            .option(&["session=100ms", "session=200ms"])
+    }
+}
+
+impl Words for Locks {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(&self.zab, msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Zab(timer) => self.zab.describe_timer(timer),
+            Timer::Tick => "keep alive".to_owned(),
+            Timer::Expire(token) => format!("session {token} expires"),
+        }
+    }
+}
+
+impl Pictures for Locks {
     fn status(&self, state: &State, stable: &Stable) -> Status {
         match state {
             State::Server(server) => self.zab.status(&server.zab, &stable.zab),
@@ -155,29 +186,5 @@ impl Protocol for Locks {
 
     fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
         describe::pictures(state, stable)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(&self.zab, msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Zab(timer) => self.zab.describe_timer(timer),
-            Timer::Tick => "keep alive".to_owned(),
-            Timer::Expire(token) => format!("session {token} expires"),
-        }
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Locks>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // Service is not promised: a holder may keep the lock for ever.
-        Promises::default()
-            .sizes(&[2, 4])
-            // Also hunt with short sessions: few injected faults outlast the default timeout.
-            .option(&["session=100ms", "session=200ms"])
     }
 }

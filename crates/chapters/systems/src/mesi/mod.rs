@@ -20,7 +20,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -190,16 +190,19 @@ impl Protocol for Mesi {
     type Ret = u32;
     const NAME: &'static str = "mesi";
     const TITLE: &'static str = "Cache coherence (MESI)";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Keeps the cores' caches in agreement: the memory, A, lets only one core at a time write a line";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("store {} {}", "store {}={}"), ("inc {}", "increment {}")];
-    const OPS: &'static [&'static str] = &["inc x", "load x", "store x 1", "inc y"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["inc x", "load x", "store x 1", "inc y"],
+        spoken: &[("store {} {}", "store {}={}"), ("inc {}", "increment {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Mesi, String> {
         if nodes.servers != 1 {
@@ -207,25 +210,6 @@ impl Protocol for Mesi {
         }
         waits::check(&[("work", params.work)])?;
         Ok(Mesi { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(2), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(10));
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(100);
-        scenario.workload.ops = vec![WeightedOp { op: "inc x".to_owned(), weight: 1 }];
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let neighbours = |padding: bool| {
-            let mut scenario = Scenario { until: Ns::s(1), ..Self::scenario(None) };
-            scenario.params.insert("padding".to_owned(), padding.into());
-            scenario.workload.ops = vec![WeightedOp { op: "inc x{c}".to_owned(), weight: 1 }];
-            scenario
-        };
-        vec![("False sharing", neighbours(false)), ("Padding: a line for each counter", neighbours(true))]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Mesi>) -> State {
@@ -242,6 +226,77 @@ impl Protocol for Mesi {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Mesi>>> {
+        explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // A chip's interconnect never duplicates messages.
+        Promises::invariants(hunted::NO_RESTART.without(&[Hazard::Duplicate]))
+            .sizes(&[1])
+            .option(&["padding=true"])
+            .option(&["exclusive=false"])
+            .workload(&["inc x", "inc x", "inc x{c}", "load x", "store x {n}"])
+    }
+}
+
+impl Mesi {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(2), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(100);
+        scenario.workload.ops = vec![WeightedOp { op: "inc x".to_owned(), weight: 1 }];
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let neighbours = |padding: bool| {
+            let mut scenario = Scenario { until: Ns::s(1), ..Self::scenario(None) };
+            scenario.params.insert("padding".to_owned(), padding.into());
+            scenario.workload.ops = vec![WeightedOp { op: "inc x{c}".to_owned(), weight: 1 }];
+            scenario
+        };
+        vec![("False sharing", neighbours(false)), ("Padding: a line for each counter", neighbours(true))]
+    }
+}
+
+impl Words for Mesi {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Request(line, Intent::Read) => {
+                ("request", format!("read {line}"), format!("I want to read the line of {line}."))
+            }
+            Msg::Request(line, Intent::Own) => {
+                ("request", format!("own {line}"), format!("I want the only copy of the line of {line}."))
+            }
+            Msg::Snoop(line, Intent::Read) => {
+                ("snoop", "share".to_owned(), format!("Another core wants to read the line of {line}."))
+            }
+            Msg::Snoop(line, Intent::Own) => {
+                ("snoop", "invalidate".to_owned(), format!("Another core wants to write the line of {line}."))
+            }
+            Msg::Released(line, Some(data)) => {
+                let words = words(*line, data);
+                ("released", format!("{words} written back"), format!("I had modified the line: {words}."))
+            }
+            Msg::Released(_, None) => {
+                ("released", "clean".to_owned(), "I had not modified the line.".to_owned())
+            }
+            Msg::Grant(line, mode, data) => {
+                ("grant", mode.word().to_owned(), format!("Hold {} as {}.", words(*line, data), mode.word()))
+            }
+            Msg::Done(line) => ("done", "done".to_owned(), format!("The line of {line} has arrived.")),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::Done(_)) }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        if self.params.variant == Variant::PlainStore { "plain store" } else { "compare and swap" }.to_owned()
+    }
+}
+
+impl Pictures for Mesi {
     fn status(&self, state: &State, (): &()) -> Status {
         match state {
             State::Directory(_) => Status { role: "memory", weight: Weight::Thick, epoch: None },
@@ -287,7 +342,9 @@ impl Protocol for Mesi {
         };
         vec![Picture::set("cache lines", items)]
     }
+}
 
+impl Measures for Mesi {
     fn gauges(&self, state: &State, (): &()) -> Vec<Gauge> {
         match state {
             State::Directory(directory) => {
@@ -295,51 +352,5 @@ impl Protocol for Mesi {
             }
             State::Core(core) => vec![Gauge::share("failed swaps", core.failed, core.attempts)],
         }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match msg {
-            Msg::Request(line, Intent::Read) => {
-                ("request", format!("read {line}"), format!("I want to read the line of {line}."))
-            }
-            Msg::Request(line, Intent::Own) => {
-                ("request", format!("own {line}"), format!("I want the only copy of the line of {line}."))
-            }
-            Msg::Snoop(line, Intent::Read) => {
-                ("snoop", "share".to_owned(), format!("Another core wants to read the line of {line}."))
-            }
-            Msg::Snoop(line, Intent::Own) => {
-                ("snoop", "invalidate".to_owned(), format!("Another core wants to write the line of {line}."))
-            }
-            Msg::Released(line, Some(data)) => {
-                let words = words(*line, data);
-                ("released", format!("{words} written back"), format!("I had modified the line: {words}."))
-            }
-            Msg::Released(_, None) => {
-                ("released", "clean".to_owned(), "I had not modified the line.".to_owned())
-            }
-            Msg::Grant(line, mode, data) => {
-                ("grant", mode.word().to_owned(), format!("Hold {} as {}.", words(*line, data), mode.word()))
-            }
-            Msg::Done(line) => ("done", "done".to_owned(), format!("The line of {line} has arrived.")),
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::Done(_)) }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        if self.params.variant == Variant::PlainStore { "plain store" } else { "compare and swap" }.to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Mesi>>> {
-        explored::monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // A chip's interconnect never duplicates messages.
-        Promises::invariants(hunted::NO_RESTART.without(&[Hazard::Duplicate]))
-            .sizes(&[1])
-            .option(&["padding=true"])
-            .option(&["exclusive=false"])
-            .workload(&["inc x", "inc x", "inc x{c}", "load x", "store x {n}"])
     }
 }

@@ -36,7 +36,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -127,6 +127,14 @@ pub enum State {
 }
 
 impl Queue {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Queue::NAME, nodes.unwrap_or(4)) };
+        scenario.workload.every = Ns::ms(200);
+        scenario.workload.ops =
+            ["send x {n}", "send y {n}"].map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+        scenario
+    }
+
     fn consumer(&self, number: u16) -> NodeId {
         NodeId::server(self.params.queues + number % self.consumers)
     }
@@ -153,15 +161,17 @@ impl Protocol for Queue {
 
     const NAME: &'static str = "queue";
     const TITLE: &'static str = "Message queue";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Hands work from producers to consumers, which should apply each message once and in order";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] =
-        &[("send {} {}", "send {}={}"), ("send {} {} {}", "send {}={} ({} of work)")];
-    const OPS: &'static [&'static str] = &["send x 1", "send y 1", "send x 2 200ms"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["send x 1", "send y 1", "send x 2 200ms"],
+        spoken: &[("send {} {}", "send {}={}"), ("send {} {} {}", "send {}={} ({} of work)")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Queue, String> {
         if !(1..=2).contains(&params.queues) {
@@ -176,14 +186,6 @@ impl Protocol for Queue {
             waits::check(&[("work", params.work)])?;
         }
         Ok(Queue { consumers: nodes.servers - params.queues - 1, params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Queue::NAME, nodes.unwrap_or(4)) };
-        scenario.workload.every = Ns::ms(200);
-        scenario.workload.ops =
-            ["send x {n}", "send y {n}"].map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-        scenario
     }
 
     fn disk(&self, node: NodeId) -> Stable {
@@ -210,43 +212,6 @@ impl Protocol for Queue {
         }
     }
 
-    fn status(&self, state: &State, _: &Stable) -> Status {
-        match state {
-            State::Producer(_) => role("producer", Weight::Thin),
-            State::Broker(_) => role("queue", Weight::Thick),
-            State::Consumer(_) => role("consumer", Weight::Thin),
-            State::Database => role("database", Weight::Thick),
-        }
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(state, stable)
-    }
-
-    fn gauges(&self, state: &State, stable: &Stable) -> Vec<Gauge> {
-        match state {
-            State::Broker(_) => vec![Gauge::level("depth", stable.backlog.messages.len())],
-            State::Database => vec![Gauge::total("effects", stable.database.effects.len() as u64)],
-            State::Producer(_) | State::Consumer(_) => Vec::new(),
-        }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Resend => "send again".to_owned(),
-            Timer::Redeliver(consumer) => format!("no ack from {consumer}"),
-            Timer::Work => "work done".to_owned(),
-        }
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Queue>>> {
         monitors()
     }
@@ -266,5 +231,48 @@ impl Protocol for Queue {
             .option(&["routing=any resequence=true", "queues=2 resequence=true"])
             .option(&["work_varies=true"])
             .rare_ops(&["attach B", "switch B"])
+    }
+}
+
+impl Words for Queue {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Resend => "send again".to_owned(),
+            Timer::Redeliver(consumer) => format!("no ack from {consumer}"),
+            Timer::Work => "work done".to_owned(),
+        }
+    }
+}
+
+impl Pictures for Queue {
+    fn status(&self, state: &State, _: &Stable) -> Status {
+        match state {
+            State::Producer(_) => role("producer", Weight::Thin),
+            State::Broker(_) => role("queue", Weight::Thick),
+            State::Consumer(_) => role("consumer", Weight::Thin),
+            State::Database => role("database", Weight::Thick),
+        }
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(state, stable)
+    }
+}
+
+impl Measures for Queue {
+    fn gauges(&self, state: &State, stable: &Stable) -> Vec<Gauge> {
+        match state {
+            State::Broker(_) => vec![Gauge::level("depth", stable.backlog.messages.len())],
+            State::Database => vec![Gauge::total("effects", stable.database.effects.len() as u64)],
+            State::Producer(_) | State::Consumer(_) => Vec::new(),
+        }
     }
 }

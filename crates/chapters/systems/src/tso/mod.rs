@@ -26,7 +26,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -311,13 +311,17 @@ impl Protocol for Tso {
     type Ret = String;
     const NAME: &'static str = "tso";
     const TITLE: &'static str = "Store buffers (x86-TSO)";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "Shows why x86 needs fences: a core buffers its stores to the memory, A, so a later load can overtake them";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("store {} {}", "store {}={}")];
-    const OPS: &'static [&'static str] = &["store x 1", "load y", "fence"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["store x 1", "load y", "fence"],
+        spoken: &[("store {} {}", "store {}={}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Tso, String> {
         if nodes.servers != 1 {
@@ -325,31 +329,6 @@ impl Protocol for Tso {
         }
         waits::check(&[("drain", params.drain)])?;
         Ok(Tso { params, nodes })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(2), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(10));
-        scenario.workload.clients = 2;
-        scenario.workload.every = Ns::ms(100);
-        let ops = ["store x {n}", "store y {n}", "load x", "load y", "fence"];
-        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let run = |test: usize| {
-            let mut scenario = Scenario { until: Ns::ms(300), ..Self::scenario(None) };
-            scenario.workload.ops.clear();
-            for (thread, core) in litmus::threads(litmus::TESTS[test]).iter().zip(0..) {
-                for (op, place) in thread.iter().zip(0..) {
-                    let op = Action::Op { client: NodeId::client(core), op: op.to_string(), node: None };
-                    scenario.push(Ns::ms(100 + 10 * place), op);
-                }
-            }
-            scenario
-        };
-        vec![("Both cores read 0", run(0)), ("Fences: both cores read 1", run(2))]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Tso>) -> State {
@@ -373,6 +352,74 @@ impl Protocol for Tso {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Tso>>> {
+        explored::monitors()
+    }
+
+    fn checks(&self, invariant: &str) -> bool {
+        // A search for an outcome must not stop early, at a violation of sequential consistency.
+        invariant == if self.params.outcome.is_empty() { litmus::SEQUENTIAL } else { litmus::OUTCOME }
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants((!self.params.buffers).then_some(hunted::NO_RESTART))
+            .invariant(litmus::OUTCOME, None)
+            .sizes(&[1])
+            .option(&["buffers=false"])
+            .workload(&["store x {c}{n}", "store y {c}{n}", "load x", "load y"])
+    }
+}
+
+impl Tso {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(2), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(100);
+        let ops = ["store x {n}", "store y {n}", "load x", "load y", "fence"];
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let run = |test: usize| {
+            let mut scenario = Scenario { until: Ns::ms(300), ..Self::scenario(None) };
+            scenario.workload.ops.clear();
+            for (thread, core) in litmus::threads(litmus::TESTS[test]).iter().zip(0..) {
+                for (op, place) in thread.iter().zip(0..) {
+                    let op = Action::Op { client: NodeId::client(core), op: op.to_string(), node: None };
+                    scenario.push(Ns::ms(100 + 10 * place), op);
+                }
+            }
+            scenario
+        };
+        vec![("Both cores read 0", run(0)), ("Fences: both cores read 1", run(2))]
+    }
+}
+
+impl Words for Tso {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match *msg {
+            Msg::Write(_, at, it) => {
+                ("write", format!("write {at}={it}"), format!("The store {at}={it} leaves my buffer."))
+            }
+            Msg::Written(_) => ("written", "written".to_owned(), "All cores can see your store.".to_owned()),
+            Msg::Read(_, at) => {
+                ("read", format!("read {at}?"), format!("My buffer has no {at}. What is it?"))
+            }
+            Msg::Value(_, at, it, _) => {
+                ("value", format!("{at} is {it}"), format!("In memory, {at} is {it}."))
+            }
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "drain".to_owned()
+    }
+}
+
+impl Pictures for Tso {
     fn status(&self, state: &State, (): &()) -> Status {
         match state {
             State::Memory(_) => Status { role: "memory", weight: Weight::Thick, epoch: None },
@@ -401,46 +448,11 @@ impl Protocol for Tso {
         };
         state.map(picture).into_iter().collect()
     }
+}
 
+impl Measures for Tso {
     fn gauges(&self, state: &State, (): &()) -> Vec<Gauge> {
         let State::Core(core) = state else { return Vec::new() };
         vec![Gauge::level("buffered stores", core.buffer.len())]
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        let (kind, label, sentence) = match *msg {
-            Msg::Write(_, at, it) => {
-                ("write", format!("write {at}={it}"), format!("The store {at}={it} leaves my buffer."))
-            }
-            Msg::Written(_) => ("written", "written".to_owned(), "All cores can see your store.".to_owned()),
-            Msg::Read(_, at) => {
-                ("read", format!("read {at}?"), format!("My buffer has no {at}. What is it?"))
-            }
-            Msg::Value(_, at, it, _) => {
-                ("value", format!("{at} is {it}"), format!("In memory, {at} is {it}."))
-            }
-        };
-        MsgView { kind, label, sentence, epoch: None, routine: false }
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "drain".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Tso>>> {
-        explored::monitors()
-    }
-
-    fn checks(&self, invariant: &str) -> bool {
-        // A search for an outcome must not stop early, at a violation of sequential consistency.
-        invariant == if self.params.outcome.is_empty() { litmus::SEQUENTIAL } else { litmus::OUTCOME }
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::invariants((!self.params.buffers).then_some(hunted::NO_RESTART))
-            .invariant(litmus::OUTCOME, None)
-            .sizes(&[1])
-            .option(&["buffers=false"])
-            .workload(&["store x {c}{n}", "store y {c}{n}", "load x", "load y"])
     }
 }

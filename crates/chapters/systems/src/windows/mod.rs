@@ -33,7 +33,7 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -112,15 +112,18 @@ impl Protocol for Windows {
 
     const NAME: &'static str = "windows";
     const TITLE: &'static str = "Stream processing";
-    const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "A worker sums events by when they happened, although they arrive late and out of order";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("event {} {}", "add {} from {}")];
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &["event 5 0:26", "event 7 2:24", "watermark 2:00"];
+    const INFO: Info = Info {
+        chapter: crate::CHAPTER,
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy"],
+        ops: &["event 5 0:26", "event 7 2:24", "watermark 2:00"],
+        spoken: &[("event {} {}", "add {} from {}")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Windows, String> {
         if nodes.servers != 3 {
@@ -133,14 +136,6 @@ impl Protocol for Windows {
             waits::check(&[("early", params.early)])?;
         }
         Ok(Windows { params })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Windows::NAME, nodes.unwrap_or(3)) };
-        scenario.workload.every = Ns::ms(200);
-        let ops = [("event 5 {n}:30", 4), ("event 9 1:25", 1), ("watermark {n}:00", 2)];
-        scenario.workload.ops = ops.map(|(op, weight)| WeightedOp { op: op.to_owned(), weight }).to_vec();
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Windows>) -> State {
@@ -161,6 +156,46 @@ impl Protocol for Windows {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Windows>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .service(Hazards::ASYNCHRONOUS)
+            .option(&["sessions=true"])
+            .option(&["early=100ms"])
+            .option(&["lateness=300"])
+            .option(&["discarding=true"])
+    }
+}
+
+impl Windows {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Windows::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.every = Ns::ms(200);
+        let ops = [("event 5 {n}:30", 4), ("event 9 1:25", 1), ("watermark {n}:00", 2)];
+        scenario.workload.ops = ops.map(|(op, weight)| WeightedOp { op: op.to_owned(), weight }).to_vec();
+        scenario
+    }
+}
+
+impl Words for Windows {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Resend => "send again",
+            Timer::Checkpoint => "checkpoint",
+            Timer::Early(_) => "early result",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for Windows {
     fn status(&self, state: &State, _: &Stable) -> Status {
         match state {
             State::Source => role("source", Weight::Thin),
@@ -178,11 +213,6 @@ impl Protocol for Windows {
         describe::pictures(state, stable)
     }
 
-    fn gauges(&self, state: &State, _: &Stable) -> Vec<Gauge> {
-        let State::Worker(job, _) = state else { return Vec::new() };
-        vec![Gauge::level("windows", job.windows.len())]
-    }
-
     fn illustration_kind(&self) -> Option<Kind> {
         Some(Kind::Intervals)
     }
@@ -190,30 +220,11 @@ impl Protocol for Windows {
     fn illustrate(&self, run: &mut Replay<'_, Self>) -> Option<Illustration> {
         intervals::illustrate(&self.params, run)
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Resend => "send again",
-            Timer::Checkpoint => "checkpoint",
-            Timer::Early(_) => "early result",
-        }
-        .to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Windows>>> {
-        monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .service(Hazards::ASYNCHRONOUS)
-            .option(&["sessions=true"])
-            .option(&["early=100ms"])
-            .option(&["lateness=300"])
-            .option(&["discarding=true"])
+impl Measures for Windows {
+    fn gauges(&self, state: &State, _: &Stable) -> Vec<Gauge> {
+        let State::Worker(job, _) = state else { return Vec::new() };
+        vec![Gauge::level("windows", job.windows.len())]
     }
 }

@@ -33,7 +33,9 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Legend;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status};
+use lightcone_sim::scenario::Scenario;
+use lightcone_kit::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::asking::GroupMsg;
@@ -97,6 +99,10 @@ pub enum Timer {
 pub type State = scaffold::Node<Server, Client>;
 
 impl Calvin {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(6))
+    }
+
     /// Picks the group that orders and answers a client's transaction. Prefers a group whose initial leader is at the
     /// client's site (the client's number modulo `replicas`), and then the group with the first item. Returns `None` if
     /// the transaction has no items.
@@ -129,19 +135,30 @@ impl HasLog for Disk {
 scaffold::grouped!(Calvin);
 
 impl Protocol for Calvin {
-    scaffold::protocol_items!(servers: 6);
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
 
     const NAME: &'static str = "calvin";
     const TITLE: &'static str = "Calvin";
     const SUMMARY: &'static str =
         "Runs transactions across shards without two-phase commit, by agreeing on their order first";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
-    const LEGEND: Legend = describe::LEGEND;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = groups::OPS;
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: groups::OPS,
+        buttons: &["transfer 1 from x to y", "read x, read y"],
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Calvin, String> {
         let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
@@ -167,23 +184,6 @@ impl Protocol for Calvin {
         }
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        describe::status(state)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        msg.describe(&self.groups, describe::question, describe::answer)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Log(timer) => scaffold::timer_name(timer),
-            Timer::Epoch => "the epoch ends",
-            Timer::Patience => "no answer",
-        }
-        .to_owned()
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Calvin>>> {
         lightcone_sim::explored::monitors()
     }
@@ -197,5 +197,39 @@ impl Protocol for Calvin {
             .sizes(&[3, 6, 6])
             .option(&["epoch=50ms"])
             .workload(hunted::TRANSACTIONS)
+    }
+}
+
+impl Words for Calvin {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        msg.describe(&self.groups, describe::question, describe::answer)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Log(timer) => scaffold::timer_name(timer),
+            Timer::Epoch => "the epoch ends",
+            Timer::Patience => "no answer",
+        }
+        .to_owned()
+    }
+
+    /// Epochs only colour transactions by client, so they have no names.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+}
+
+impl Pictures for Calvin {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    scaffold::pictures!();
+}
+
+impl Measures for Calvin {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+        Some(ret.into())
     }
 }

@@ -27,7 +27,10 @@ use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Legend;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, Weight};
+use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status, Weight};
+use lightcone_kit::txn::language::Op;
+use lightcone_sim::scenario::Scenario;
+use lightcone_kit::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::asking::GroupMsg;
@@ -83,21 +86,31 @@ pub type State = scaffold::Node<Server, Client>;
 scaffold::grouped!(Cerberus);
 
 impl Protocol for Cerberus {
-    scaffold::protocol_items!(servers: 3);
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
 
     const NAME: &'static str = "cerberus";
     const TITLE: &'static str = "Cerberus";
     const SUMMARY: &'static str = "Keeps causal order across separate stores: a client that sees an effect \
                                    in one sees its cause in the others";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const LEGEND: Legend = describe::LEGEND;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = lightcone_kit::txn::SPOKEN_STEPS;
-    const OPS: &'static [&'static str] =
-        &["txn r ann1, r ann2", "txn w ann1 1", "txn r ann1, append ann2 7", "txn r ann*"];
-    const BUTTONS: &'static [&'static str] = &["write ann1={n}", "read ann1, read ann2"];
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["txn r ann1, r ann2", "txn w ann1 1", "txn r ann1, append ann2 7", "txn r ann*"],
+        buttons: &["write ann1={n}", "read ann1, read ann2"],
+        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Cerberus, String> {
         let groups = Groups::new(nodes.servers, 1, HEARTBEAT)?;
@@ -135,25 +148,6 @@ impl Protocol for Cerberus {
         }
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        match state {
-            State::Server(_) => Status { role: "server", weight: Weight::Thin, epoch: None },
-            State::Client(client) => client.runner.status(),
-        }
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        msg.describe(&self.groups, describe::question, describe::answer)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Log(timer) => scaffold::timer_name(timer),
-            Timer::Client(timer) => timer.name(),
-        }
-        .to_owned()
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cerberus>>> {
         lightcone_sim::explored::monitors()
     }
@@ -168,5 +162,47 @@ impl Protocol for Cerberus {
                 "txn append a1 {c}{n}",
                 "txn r a1, r a2",
             ])
+    }
+}
+
+impl Cerberus {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+}
+
+impl Words for Cerberus {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        msg.describe(&self.groups, describe::question, describe::answer)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Log(timer) => scaffold::timer_name(timer),
+            Timer::Client(timer) => timer.name(),
+        }
+        .to_owned()
+    }
+
+    /// Epochs only colour transactions by client, so they have no names.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+}
+
+impl Pictures for Cerberus {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        match state {
+            State::Server(_) => Status { role: "server", weight: Weight::Thin, epoch: None },
+            State::Client(client) => client.runner.status(),
+        }
+    }
+
+    scaffold::pictures!();
+}
+
+impl Measures for Cerberus {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+        Some(ret.into())
     }
 }

@@ -31,7 +31,9 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Legend;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status};
+use lightcone_sim::scenario::Scenario;
+use lightcone_kit::txn::outcome::Ret;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
@@ -82,6 +84,10 @@ pub enum Timer {
 pub type State = scaffold::Node<Server, Client>;
 
 impl GlobalGroup {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(9))
+    }
+
     /// The number of the global group, which is also the number of shards.
     fn global(&self) -> u16 {
         self.groups.count() - 1
@@ -102,19 +108,30 @@ impl GlobalGroup {
 scaffold::grouped!(GlobalGroup);
 
 impl Protocol for GlobalGroup {
-    scaffold::protocol_items!(servers: 9);
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
 
     const NAME: &'static str = "global_group";
     const TITLE: &'static str = "Shards with a global group";
     const SUMMARY: &'static str = "Makes transactions across shards atomic: one more group runs \
         them one at a time, while all shards wait";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
-    const LEGEND: Legend = describe::LEGEND;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = groups::OPS;
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: groups::OPS,
+        buttons: &["transfer 1 from x to y", "read x, read y"],
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<GlobalGroup, String> {
         let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
@@ -141,26 +158,6 @@ impl Protocol for GlobalGroup {
         }
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        describe::status(state)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        msg.describe(&self.groups, describe::question, describe::answer)
-    }
-
-    fn label_words(&self, msg: &Msg) -> Option<String> {
-        msg.label_words()
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Log(timer) => scaffold::timer_name(timer),
-            Timer::Patience => "no answer",
-        }
-        .to_owned()
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<GlobalGroup>>> {
         lightcone_sim::explored::monitors()
     }
@@ -179,6 +176,43 @@ impl Protocol for GlobalGroup {
                 "txn r y",
                 "txn r x, r y",
             ])
+    }
+}
+
+impl Words for GlobalGroup {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        msg.describe(&self.groups, describe::question, describe::answer)
+    }
+
+    fn label_words(&self, msg: &Msg) -> Option<String> {
+        msg.label_words()
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Log(timer) => scaffold::timer_name(timer),
+            Timer::Patience => "no answer",
+        }
+        .to_owned()
+    }
+
+    /// Epochs only colour transactions by client, so they have no names.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+}
+
+impl Pictures for GlobalGroup {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    scaffold::pictures!();
+}
+
+impl Measures for GlobalGroup {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+        Some(ret.into())
     }
 }
 

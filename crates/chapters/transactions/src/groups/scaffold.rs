@@ -1,4 +1,4 @@
-//! Shared `impl Protocol` boilerplate for protocols with groups.
+//! Code that all protocols with groups share.
 
 use lightcone_consensus::multi;
 
@@ -12,37 +12,9 @@ pub(crate) fn timer_name(timer: &multi::Timer) -> &'static str {
     if *timer == multi::Timer::Leader { "no leader heard" } else { "heartbeat" }
 }
 
-/// Generates the common items of `impl Protocol` from the calling module's `Params`, `State`, `Disk`, `Msg` and
-/// `Timer`, and its submodules `scenarios` and `describe`. `servers` is the default number of servers.
-macro_rules! protocol_items {
-    (servers: $servers:literal) => {
-        type Params = Params;
-        type State = State;
-        type Stable = Disk;
-        type Msg = Msg;
-        type Timer = Timer;
-        type Op = lightcone_kit::txn::language::Op;
-        type Ret = lightcone_kit::txn::outcome::Ret;
-
-        const CHAPTER: &'static str = "Transactions";
-
-        fn scenario(nodes: Option<u16>) -> lightcone_sim::scenario::Scenario {
-            scenarios::usual(nodes.unwrap_or($servers))
-        }
-
-        fn examples() -> Vec<(&'static str, lightcone_sim::scenario::Scenario)> {
-            scenarios::examples()
-        }
-
-        /// Epochs only colour transactions by client, so they have no names.
-        fn epoch_name(&self, _: u64) -> String {
-            String::new()
-        }
-
-        fn typed_answer(&self, ret: &Self::Ret) -> Option<lightcone_sim::call::Answer> {
-            Some(ret.into())
-        }
-
+/// Generates the common methods of `impl Pictures` from the calling module's `State`, `Disk` and `describe`.
+macro_rules! pictures {
+    () => {
         fn view(&self, state: &State, disk: &Disk) -> lightcone_sim::protocol::View {
             describe::view(state, disk)
         }
@@ -83,4 +55,4 @@ macro_rules! grouped {
     };
 }
 
-pub(crate) use {grouped, protocol_items};
+pub(crate) use {grouped, pictures};

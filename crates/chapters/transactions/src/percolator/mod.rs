@@ -56,7 +56,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -118,6 +118,10 @@ pub enum State {
 }
 
 impl Percolator {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+
     fn is(&self, variant: Variant) -> bool {
         self.params.variant == variant
     }
@@ -157,17 +161,20 @@ impl Protocol for Percolator {
 
     const NAME: &'static str = "percolator";
     const TITLE: &'static str = "Percolator";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "Adds transactions to servers that can change only one row at a time, with locks in the data";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = lightcone_kit::txn::SPOKEN_STEPS;
-    const OPS: &'static [&'static str] =
-        &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"],
+        buttons: &["transfer 1 from x to y", "read x, read y"],
+        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Percolator, String> {
         if nodes.servers < 2 {
@@ -177,14 +184,6 @@ impl Protocol for Percolator {
         }
         waits::check(&[("backoff", params.backoff), ("patience", params.patience)])?;
         Ok(Percolator { params, servers: nodes.servers })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(3))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Percolator>) -> State {
@@ -210,21 +209,25 @@ impl Protocol for Percolator {
         ctx.send(from, Msg { call: *call, body: Body::Answer(answer) });
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        describe::status(state)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Percolator>>> {
+        monitors::all()
     }
 
+    fn promises(&self) -> Promises {
+        let under = self.params.conditional.then_some(Hazards::ASYNCHRONOUS);
+        Promises::invariants(under)
+            .model("snapshot-isolation", under)
+            .service(under)
+            .sizes(&[2, 3])
+            .option(&["lock_ttl=100ms"])
+            .workload(hunted::TRANSACTIONS)
+    }
+}
+
+impl Words for Percolator {
     /// Epochs only colour transactions by client, so they have no names.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        describe::pictures(state, disk)
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -239,22 +242,24 @@ impl Protocol for Percolator {
         }
         .to_owned()
     }
+}
 
+impl Pictures for Percolator {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+}
+
+impl Measures for Percolator {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(ret.into())
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Percolator>>> {
-        monitors::all()
-    }
-
-    fn promises(&self) -> Promises {
-        let under = self.params.conditional.then_some(Hazards::ASYNCHRONOUS);
-        Promises::invariants(under)
-            .model("snapshot-isolation", under)
-            .service(under)
-            .sizes(&[2, 3])
-            .option(&["lock_ttl=100ms"])
-            .workload(hunted::TRANSACTIONS)
     }
 }

@@ -28,7 +28,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 
@@ -157,6 +157,26 @@ pub enum State {
 }
 
 impl Saga {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario.workload.clients = 2;
+        let ask = |client, op: String| Action::Op { client: NodeId::client(client), op, node: None };
+        scenario.push(Ns::ms(50), ask(0, "book".to_owned()));
+        let last = NodeId::server(scenario.nodes.max(2) - 1);
+        scenario.push(Ns::ms(300), ask(1, format!("book no={last}")));
+        scenario
+    }
+
+    pub fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut crash = Self::scenario(None);
+        crash.push(Ns::ms(85), Action::Crash { node: COORDINATOR });
+        crash.push(Ns::ms(200), Action::Recover { node: COORDINATOR });
+        let mut wrong = Self::scenario(None);
+        wrong.params.insert("final_step".to_owned(), "B".into());
+        vec![("The coordinator crashes, and goes on", crash), ("What cannot be undone comes first", wrong)]
+    }
+
     fn on_client(&self, calls: &mut Calls<Op>, event: Event<'_, Saga>, ctx: &mut Ctx<'_, Saga>) {
         match event {
             Event::Op { id, op, at } => {
@@ -187,15 +207,19 @@ impl Protocol for Saga {
 
     const NAME: &'static str = "saga";
     const TITLE: &'static str = "Sagas";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str = "Runs a long transaction without locks: each step commits at once, and is \
                                    compensated if a later one fails";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = &[("book no={}", "book ({} against)")];
-    const OPS: &'static [&'static str] = &["book", "book no=D", "look"];
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: Self::examples,
+        opens_with: &["tidy"],
+        ops: &["book", "book no=D", "look"],
+        spoken: &[("book no={}", "book ({} against)")],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Saga, String> {
         let is_known = || {
@@ -210,26 +234,6 @@ impl Protocol for Saga {
             }
             () => Ok(Saga { params, servers: nodes.servers }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
-        scenario.network.latency = Latency::Constant(Ns::ms(10));
-        scenario.workload.clients = 2;
-        let ask = |client, op: String| Action::Op { client: NodeId::client(client), op, node: None };
-        scenario.push(Ns::ms(50), ask(0, "book".to_owned()));
-        let last = NodeId::server(scenario.nodes.max(2) - 1);
-        scenario.push(Ns::ms(300), ask(1, format!("book no={last}")));
-        scenario
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        let mut crash = Self::scenario(None);
-        crash.push(Ns::ms(85), Action::Crash { node: COORDINATOR });
-        crash.push(Ns::ms(200), Action::Recover { node: COORDINATOR });
-        let mut wrong = Self::scenario(None);
-        wrong.params.insert("final_step".to_owned(), "B".into());
-        vec![("The coordinator crashes, and goes on", crash), ("What cannot be undone comes first", wrong)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Saga>) -> State {
@@ -250,6 +254,30 @@ impl Protocol for Saga {
         }
     }
 
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Saga>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[4])
+            .option(&["patience=100ms"])
+            .workload(&["book", "book", "book no=C", "book no=D", "look"])
+    }
+}
+
+impl Words for Saga {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "no answer".to_owned()
+    }
+}
+
+impl Pictures for Saga {
     fn status(&self, state: &State, disk: &Disk) -> Status {
         describe::status(state, disk)
     }
@@ -261,29 +289,11 @@ impl Protocol for Saga {
     fn view(&self, state: &State, disk: &Disk) -> View {
         describe::view(state, disk)
     }
+}
 
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(msg)
-    }
-
-    fn describe_timer(&self, (): &()) -> String {
-        "no answer".to_owned()
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Saga>>> {
-        lightcone_sim::explored::monitors()
-    }
-
+impl Measures for Saga {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(if *ret == Ret::Undone { CallStatus::Aborted.into() } else { call::Answer::value(ret) })
-    }
-
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[4])
-            .option(&["patience=100ms"])
-            .workload(&["book", "book", "book no=C", "book no=D", "look"])
     }
 }
 

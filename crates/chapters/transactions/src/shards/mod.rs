@@ -22,7 +22,10 @@ use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Legend;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, Weight};
+use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status, Weight};
+use lightcone_kit::txn::language::Op;
+use lightcone_sim::scenario::Scenario;
+use lightcone_kit::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::asking::{GroupMsg, colour};
@@ -80,24 +83,35 @@ pub type State = scaffold::Node<Server, Client>;
 scaffold::grouped!(Shards);
 
 impl Protocol for Shards {
-    scaffold::protocol_items!(servers: 6);
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
 
     const NAME: &'static str = "shards";
     const TITLE: &'static str = "Independent shards";
     const SUMMARY: &'static str =
         "Spreads items over independent shards: a transaction is atomic on each shard, but not across them";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
-    const LEGEND: Legend = describe::LEGEND;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] = &[
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &[
         "txn r x, w x -5, r y, w y +5",
         "txn r x, r y",
         "txn lock x, if x >= 10, w x -10",
         "txn append z 1",
-    ];
+    ],
+        buttons: &["transfer 1 from x to y", "read x, read y"],
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Shards, String> {
         let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
@@ -127,18 +141,29 @@ impl Protocol for Shards {
         }
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        match state {
-            State::Server(server) => server.replica.status(),
-            State::Client(client) => match &client.running {
-                Some(running) => {
-                    Status { role: "active", weight: Weight::Thick, epoch: Some(colour(running.me)) }
-                }
-                None => Status { role: "client", weight: Weight::Thin, epoch: None },
-            },
-        }
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Shards>>> {
+        lightcone_sim::explored::monitors()
     }
 
+    fn promises(&self) -> Promises {
+        Promises::invariants(hunted::LEASES)
+            .model("strict-serializable by key", hunted::LEASES)
+            .service(hunted::LEASES)
+            .service_during_faults(hunted::LEASES)
+            .quorum(self.params.replicas / 2 + 1, self.params.replicas)
+            .sizes(&[3, 6])
+            .workload(hunted::ONE_ITEM)
+            .workload(hunted::TRANSACTIONS)
+    }
+}
+
+impl Shards {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(6))
+    }
+}
+
+impl Words for Shards {
     fn describe(&self, msg: &Msg) -> MsgView {
         msg.describe(&self.groups, describe::piece, describe::answer)
     }
@@ -156,18 +181,30 @@ impl Protocol for Shards {
         .to_owned()
     }
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<Shards>>> {
-        lightcone_sim::explored::monitors()
+    /// Epochs only colour transactions by client, so they have no names.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+}
+
+impl Pictures for Shards {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        match state {
+            State::Server(server) => server.replica.status(),
+            State::Client(client) => match &client.running {
+                Some(running) => {
+                    Status { role: "active", weight: Weight::Thick, epoch: Some(colour(running.me)) }
+                }
+                None => Status { role: "client", weight: Weight::Thin, epoch: None },
+            },
+        }
     }
 
-    fn promises(&self) -> Promises {
-        Promises::invariants(hunted::LEASES)
-            .model("strict-serializable by key", hunted::LEASES)
-            .service(hunted::LEASES)
-            .service_during_faults(hunted::LEASES)
-            .quorum(self.params.replicas / 2 + 1, self.params.replicas)
-            .sizes(&[3, 6])
-            .workload(hunted::ONE_ITEM)
-            .workload(hunted::TRANSACTIONS)
+    scaffold::pictures!();
+}
+
+impl Measures for Shards {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+        Some(ret.into())
     }
 }

@@ -32,7 +32,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -172,16 +172,19 @@ impl Protocol for SingleWriter {
 
     const NAME: &'static str = "single_writer";
     const TITLE: &'static str = "One writer, many readers";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "Avoids locks: one server runs all transactions that write, and clients read from their own copies";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const BUTTONS: &'static [&'static str] = &["write x={n}", "read x, read y"];
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const OPS: &'static [&'static str] =
-        &["txn w x 1", "txn r x, r y", "txn r x, w x +1", "txn r x, wait 200ms, r y"];
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: &["txn w x 1", "txn r x, r y", "txn r x, w x +1", "txn r x, wait 200ms, r y"],
+        buttons: &["write x={n}", "read x, read y"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<SingleWriter, String> {
         match () {
@@ -191,14 +194,6 @@ impl Protocol for SingleWriter {
             }
             () => Ok(SingleWriter { params, nodes }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, SingleWriter>) -> State {
@@ -223,35 +218,6 @@ impl Protocol for SingleWriter {
         }
     }
 
-    fn status(&self, state: &State, _: &Record) -> Status {
-        describe::status(state)
-    }
-
-    fn pictures(&self, state: Option<&State>, disk: &Record) -> Vec<Picture> {
-        describe::pictures(state, disk)
-    }
-
-    fn view(&self, state: &State, disk: &Record) -> View {
-        describe::view(state, disk)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        describe::message(self.params.variant, msg)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Heartbeat => "heartbeat",
-            Timer::Work => "work",
-            Timer::Patience => "no answer",
-        }
-        .to_owned()
-    }
-
-    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
-        Some(ret.into())
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<SingleWriter>>> {
         lightcone_sim::explored::monitors()
     }
@@ -265,6 +231,47 @@ impl Protocol for SingleWriter {
             .option(&["sync=true"])
             .option(&["work=20ms"])
             .workload(hunted::TRANSACTIONS)
+    }
+}
+
+impl SingleWriter {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes)
+    }
+}
+
+impl Words for SingleWriter {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self.params.variant, msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Heartbeat => "heartbeat",
+            Timer::Work => "work",
+            Timer::Patience => "no answer",
+        }
+        .to_owned()
+    }
+}
+
+impl Pictures for SingleWriter {
+    fn status(&self, state: &State, _: &Record) -> Status {
+        describe::status(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Record) -> Vec<Picture> {
+        describe::pictures(state, disk)
+    }
+
+    fn view(&self, state: &State, disk: &Record) -> View {
+        describe::view(state, disk)
+    }
+}
+
+impl Measures for SingleWriter {
+    fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
+        Some(ret.into())
     }
 }
 

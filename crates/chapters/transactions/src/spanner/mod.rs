@@ -34,7 +34,10 @@ use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Legend;
 use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
+use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status};
+use lightcone_kit::txn::language::Op;
+use lightcone_sim::scenario::Scenario;
+use lightcone_kit::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::{self, Disk, Groups, scaffold};
@@ -102,20 +105,31 @@ pub type State = scaffold::Node<Server, Client>;
 scaffold::grouped!(Spanner);
 
 impl Protocol for Spanner {
-    scaffold::protocol_items!(servers: 6);
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
 
     const NAME: &'static str = "spanner";
     const TITLE: &'static str = "Spanner";
     const SUMMARY: &'static str =
         "Commits transactions across replicated groups, and uses TrueTime to keep them in real-time order";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const BUTTONS: &'static [&'static str] = &["transfer 1 from x to y", "read x, read y"];
-    const LEGEND: Legend = describe::LEGEND;
-    const OPENS_WITH: &'static [&'static str] = &["tidy"];
-    const SPOKEN: &'static [(&'static str, &'static str)] = lightcone_kit::txn::SPOKEN_STEPS;
-    const OPS: &'static [&'static str] = groups::OPS;
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy"],
+        ops: groups::OPS,
+        buttons: &["transfer 1 from x to y", "read x, read y"],
+        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Spanner, String> {
         let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
@@ -144,24 +158,6 @@ impl Protocol for Spanner {
         }
     }
 
-    fn status(&self, state: &State, _: &Disk) -> Status {
-        describe::status(state)
-    }
-
-    fn describe(&self, msg: &Msg) -> MsgView {
-        msg.describe(&self.groups, describe::question, describe::answer)
-    }
-
-    fn describe_timer(&self, timer: &Timer) -> String {
-        match timer {
-            Timer::Log(timer) => scaffold::timer_name(timer),
-            Timer::CommitWait => "commit wait",
-            Timer::Tidy => "look for forgotten transactions",
-            Timer::Client(timer) => timer.name(),
-        }
-        .to_owned()
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Spanner>>> {
         let mut all = lightcone_sim::explored::monitors::<Spanner>();
         all.retain(|monitor| monitor.name() != explored::SNAPSHOT);
@@ -187,5 +183,46 @@ impl Protocol for Spanner {
             .option(&["behind=200ms", "idle=500ms", "idle=500ms"])
             .workload(hunted::TRANSACTIONS)
             .workload(hunted::SLOW_READERS)
+    }
+}
+
+impl Spanner {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(6))
+    }
+}
+
+impl Words for Spanner {
+    fn describe(&self, msg: &Msg) -> MsgView {
+        msg.describe(&self.groups, describe::question, describe::answer)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Log(timer) => scaffold::timer_name(timer),
+            Timer::CommitWait => "commit wait",
+            Timer::Tidy => "look for forgotten transactions",
+            Timer::Client(timer) => timer.name(),
+        }
+        .to_owned()
+    }
+
+    /// Epochs only colour transactions by client, so they have no names.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+}
+
+impl Pictures for Spanner {
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    scaffold::pictures!();
+}
+
+impl Measures for Spanner {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+        Some(ret.into())
     }
 }

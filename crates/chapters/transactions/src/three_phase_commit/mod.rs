@@ -36,7 +36,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
@@ -50,7 +50,6 @@ const PATIENCE: Ns = Ns::s(1);
 #[derive(Clone, Debug)]
 pub struct ThreePhaseCommit {
     params: Params,
-    shows_phases: bool,
 }
 
 params! {
@@ -59,9 +58,7 @@ params! {
         pub answer_within: Ns = Ns::ms(100) => "time until a silent server counts as down, in ns",
         pub variant: Variant = Variant::Correct
             => "the rule that is left out: correct (none), decide-alone, no-pre-commit",
-    }
-    switches {
-        phases => "whether headings name the three phases, and lanes look as in two-phase commit",
+        pub phases: bool = false => "whether headings name the three phases, and lanes look as in two-phase commit",
     }
 }
 
@@ -79,6 +76,19 @@ type Transactions = Map<Txn, OpenTxn>;
 
 /// The failure-free path (§7.5.1).
 impl ThreePhaseCommit {
+    /// Two transactions. During the second one the coordinator crashes.
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
+        scenario.workload.clients = 1;
+        let run =
+            || Action::Op { client: NodeId::client(0), op: "run".to_owned(), node: Some(NodeId::server(0)) };
+        scenario.push(Ns::ms(100), run());
+        scenario.push(Ns::ms(500), run());
+        scenario.push(Ns::ms(570), Action::Crash { node: NodeId::server(0) });
+        scenario
+    }
+
     fn wait(&self, open: &mut OpenTxn, txn: Txn, waits: Waits, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         // A participant waits twice as long, because the coordinator may itself be waiting for a timeout.
         let times = if matches!(waits, Waits::Coordinator(_)) { 2 } else { 1 };
@@ -146,9 +156,9 @@ impl ThreePhaseCommit {
         ctx.send(from, Msg::Vote(txn, says_yes));
 
         if !says_yes {
-            ctx.report(ParticipantFact::AbortsAtOnce { txn, shows_phases: self.shows_phases });
+            ctx.report(ParticipantFact::AbortsAtOnce { txn, shows_phases: self.params.phases });
         } else {
-            ctx.report(ParticipantFact::IsUncertain { txn, shows_phases: self.shows_phases });
+            ctx.report(ParticipantFact::IsUncertain { txn, shows_phases: self.params.phases });
             let mut open = OpenTxn { waits: Waits::Others, down: Set::new(), client: None };
             self.wait(&mut open, txn, Waits::Coordinator(from), ctx);
             all.insert(txn, open);
@@ -200,7 +210,7 @@ impl ThreePhaseCommit {
             txn,
             unaware: &unaware,
             down: &open.down,
-            shows_phases: self.shows_phases,
+            shows_phases: self.params.phases,
         });
         Self::enter(txn, Phase::Committable, ctx);
         if unaware.is_empty() {
@@ -258,7 +268,7 @@ impl ThreePhaseCommit {
             commits,
             ground,
             has_client,
-            shows_phases: self.shows_phases,
+            shows_phases: self.params.phases,
         });
         self.end(all, txn, commits, ctx);
 
@@ -353,40 +363,25 @@ impl Protocol for ThreePhaseCommit {
     type Ret = CommitResult;
     const NAME: &'static str = "3pc";
     const TITLE: &'static str = "Three-phase commit";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str = "Commits on all servers or on none without waiting for a crashed one, but \
                                    a partition can split the decision";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SWITCHES: &'static [&'static str] = Params::SWITCHES;
-    const OPENS_WITH: &'static [&'static str] = &["tidy", "nodes=3", "p.phases=true"];
-    const LEGEND: Legend = describe::LEGEND;
-    const OPS: &'static [&'static str] = &["run", "run no=B"];
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        opens_with: &["tidy", "nodes=3", "p.phases=true"],
+        ops: &["run", "run no=B"],
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<ThreePhaseCommit, String> {
         match () {
             () if nodes.servers < 2 => Err("it takes two servers to agree: 2 nodes".to_owned()),
             () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
-            () => Ok(ThreePhaseCommit { params, shows_phases: false }),
+            () => Ok(ThreePhaseCommit { params }),
         }
-    }
-
-    fn switch_on(&mut self, _: &str) {
-        self.shows_phases = true;
-    }
-
-    /// Two transactions. During the second one the coordinator crashes.
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        let mut scenario = Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
-        scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
-        scenario.workload.clients = 1;
-        let run =
-            || Action::Op { client: NodeId::client(0), op: "run".to_owned(), node: Some(NodeId::server(0)) };
-        scenario.push(Ns::ms(100), run());
-        scenario.push(Ns::ms(500), run());
-        scenario.push(Ns::ms(570), Action::Crash { node: NodeId::server(0) });
-        scenario
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, ThreePhaseCommit>) -> State {
@@ -410,24 +405,26 @@ impl Protocol for ThreePhaseCommit {
         }
     }
 
-    fn status(&self, state: &State, disk: &Disk) -> Status {
-        describe::status(state, disk, self.shows_phases)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<ThreePhaseCommit>>> {
+        lightcone_sim::explored::monitors()
     }
 
+    fn promises(&self) -> Promises {
+        // The protocol treats a late answer as a crash, so a round trip must stay below `answer_within`.
+        Promises::invariants(hunted::FAIL_STOP)
+            .latency(Ns(self.params.answer_within.0 / 20 * 9))
+            .sizes(&[3, 4, 5])
+            .workload(hunted::COMMITS)
+    }
+}
+
+impl Words for ThreePhaseCommit {
     fn epoch_name(&self, _: u64) -> String {
         String::new()
     }
 
-    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        describe::pictures(disk)
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
-    }
-
     fn describe(&self, msg: &Msg) -> MsgView {
-        let epoch = msg.txn().filter(|_| self.shows_phases).map(|txn| txn.number.into());
+        let epoch = msg.txn().filter(|_| self.params.phases).map(|txn| txn.number.into());
         MsgView { epoch, ..describe::message(msg) }
     }
 
@@ -448,25 +445,29 @@ impl Protocol for ThreePhaseCommit {
     fn pseudocode(&self) -> Option<&str> {
         Some(include_str!("rules.txt"))
     }
+}
 
+impl Pictures for ThreePhaseCommit {
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        describe::status(state, disk, self.params.phases)
+    }
+
+    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(disk)
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+}
+
+impl Measures for ThreePhaseCommit {
     fn typed_answer(&self, ret: &CommitResult) -> Option<call::Answer> {
         Some(match ret {
             CommitResult::Decided(true) => call::Answer::value(ret),
             CommitResult::Decided(false) => CallStatus::Aborted.into(),
             CommitResult::Unknown => CallStatus::Unknown.into(),
         })
-    }
-
-    fn monitors(&self) -> Vec<Box<dyn Monitor<ThreePhaseCommit>>> {
-        lightcone_sim::explored::monitors()
-    }
-
-    fn promises(&self) -> Promises {
-        // The protocol treats a late answer as a crash, so a round trip must stay below `answer_within`.
-        Promises::invariants(hunted::FAIL_STOP)
-            .latency(Ns(self.params.answer_within.0 / 20 * 9))
-            .sizes(&[3, 4, 5])
-            .workload(hunted::COMMITS)
     }
 }
 

@@ -91,12 +91,12 @@ impl TwoPhaseCommit {
         }
 
         let txn = Txn(ctx.stable().last_txn.0.saturating_add(1));
-        ctx.report(if self.shows_phases { Fact::BeginsWithVotes { txn } } else { Fact::HandsOutWork });
+        ctx.report(if self.params.phases { Fact::BeginsWithVotes { txn } } else { Fact::HandsOutWork });
         ctx.persist(|disk| disk.last_txn = txn);
         coordinator.by_op.insert(op, txn);
 
         let missing = self.participants();
-        let phase = if self.shows_phases {
+        let phase = if self.params.phases {
             log(Record::Start { txn, op }, ctx);
             TxnPhase::Voting { op, missing }
         } else {

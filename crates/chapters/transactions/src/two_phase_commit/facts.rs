@@ -166,7 +166,7 @@ fn decides(to: &mut Teller<'_>, protocol: &TwoPhaseCommit, txn: Txn, grounds: Gr
     }
 
     let rank = if matches!(grounds, Grounds::AllVotedYes) { Rank::Step } else { Rank::Turn };
-    let object = || phases::txn_in(txn, protocol.shows_phases.then_some(2));
+    let object = || phases::txn_in(txn, protocol.params.phases.then_some(2));
     let aborts = || Phrase::new(me, "aborts", object());
     to.outcome(rank, ("decision", txn), || match grounds {
         Grounds::AllVotedYes => Phrase::new(me, "commits", object()).because("all voted yes"),

@@ -56,7 +56,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -96,9 +96,7 @@ params! {
         pub ack_timeout: Ns = Ns::ms(500)
             => "how long the coordinator waits before it repeats its decision, in ns",
         pub client_timeout: Ns = Ns::s(1) => "how long a client waits before it asks again, in ns",
-    }
-    switches {
-        phases => "whether the work comes with the vote request, and headings name the two phases",
+        pub phases: bool = false => "whether the work comes with the vote request, and headings name the two phases",
     }
 }
 
@@ -118,7 +116,6 @@ variants! {
 pub struct TwoPhaseCommit {
     params: Params,
     servers: u16,
-    shows_phases: bool,
     /// Each server's first log. Empty without a given state.
     given: Vec<Vec<Record>>,
 }
@@ -141,6 +138,10 @@ pub enum State {
 }
 
 impl TwoPhaseCommit {
+    pub fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::default(nodes)
+    }
+
     pub fn participants(&self) -> Set<NodeId> {
         (0..self.servers).map(NodeId::server).filter(|&node| node != COORDINATOR).collect()
     }
@@ -162,16 +163,19 @@ impl Protocol for TwoPhaseCommit {
 
     const NAME: &'static str = "2pc";
     const TITLE: &'static str = "Two-phase commit";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "A coordinator and its participants commit a transaction everywhere or nowhere";
-    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const SWITCHES: &'static [&'static str] = Params::SWITCHES;
-    const OPENS_WITH: &'static [&'static str] = &["tidy", "p.phases=true"];
-    const LEGEND: Legend = describe::LEGEND;
-    const OPS: &'static [&'static str] = &["run", "run no=B"];
+    const INFO: Info = Info {
+        chapter: "Transactions",
+        missing_rule: Variant::missing_rule,
+        scenario: Some(Self::scenario),
+        examples: scenarios::examples,
+        opens_with: &["tidy", "p.phases=true"],
+        ops: &["run", "run no=B"],
+        legend: describe::LEGEND,
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<TwoPhaseCommit, String> {
         if nodes.servers < 2 {
@@ -193,19 +197,7 @@ impl Protocol for TwoPhaseCommit {
         if params.no_vote_ppm > 1_000_000 {
             return Err(format!("no_vote_ppm is {}: more than a million in a million", params.no_vote_ppm));
         }
-        Ok(TwoPhaseCommit { params, servers: nodes.servers, shows_phases: false, given: Vec::new() })
-    }
-
-    fn switch_on(&mut self, _: &str) {
-        self.shows_phases = true;
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::default(nodes)
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
+        Ok(TwoPhaseCommit { params, servers: nodes.servers, given: Vec::new() })
     }
 
     fn start_from(&mut self, given: &Given, nodes: Nodes) -> Result<(), String> {
@@ -255,25 +247,26 @@ impl Protocol for TwoPhaseCommit {
         }
     }
 
-    fn status(&self, state: &State, stable: &Stable) -> Status {
-        describe::status(state, stable, self.shows_phases)
+    fn monitors(&self) -> Vec<Box<dyn Monitor<TwoPhaseCommit>>> {
+        let mut all: Vec<Box<dyn Monitor<TwoPhaseCommit>>> =
+            vec![Box::new(monitors::Atomicity::default()), Box::new(monitors::Unanimity::default())];
+        all.extend(self.flaw().map(Flaw::monitor));
+        all
     }
 
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[2, 3, 4, 5])
+            .option(&["cooperative=true"])
+            .workload(hunted::COMMITS)
+    }
+}
+
+impl Words for TwoPhaseCommit {
     fn epoch_name(&self, epoch: u64) -> String {
         // A bare number beside a role would look like a phase.
-        if self.shows_phases { String::new() } else { Txn(epoch).to_string() }
-    }
-
-    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
-        describe::pictures(state, stable, usize::from(self.servers) - 1)
-    }
-
-    fn view(&self, state: &State, stable: &Stable) -> View {
-        describe::view(state, stable)
-    }
-
-    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        Some(describe::log(state, stable, before, count))
+        if self.params.phases { String::new() } else { Txn(epoch).to_string() }
     }
 
     fn pseudocode(&self) -> Option<&str> {
@@ -282,17 +275,9 @@ impl Protocol for TwoPhaseCommit {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         match *msg {
-            Msg::Work { txn, .. } if self.shows_phases => describe::message(&Msg::VoteRequest { txn }),
+            Msg::Work { txn, .. } if self.params.phases => describe::message(&Msg::VoteRequest { txn }),
             _ => describe::message(msg),
         }
-    }
-
-    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
-        msg.facts()
-    }
-
-    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
-        msg.with_fact(name, value)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {
@@ -308,26 +293,41 @@ impl Protocol for TwoPhaseCommit {
     fn awaited(&self, _: &Timer) -> Option<Awaited> {
         Some(Awaited::Message)
     }
+}
 
+impl Pictures for TwoPhaseCommit {
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(state, stable, self.params.phases)
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(state, stable, usize::from(self.servers) - 1)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(describe::log(state, stable, before, count))
+    }
+}
+
+impl Measures for TwoPhaseCommit {
     fn typed_answer(&self, ret: &Ret) -> Option<call::Answer> {
         Some(match ret.decision {
             Decision::Commit => call::Answer::value(ret),
             Decision::Abort => CallStatus::Aborted.into(),
         })
     }
+}
 
-    fn monitors(&self) -> Vec<Box<dyn Monitor<TwoPhaseCommit>>> {
-        let mut all: Vec<Box<dyn Monitor<TwoPhaseCommit>>> =
-            vec![Box::new(monitors::Atomicity::default()), Box::new(monitors::Unanimity::default())];
-        all.extend(self.flaw().map(Flaw::monitor));
-        all
+impl Forgery for TwoPhaseCommit {
+    fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {
+        msg.facts()
     }
 
-    fn promises(&self) -> Promises {
-        Promises::default()
-            .service(Hazards::ASYNCHRONOUS)
-            .sizes(&[2, 3, 4, 5])
-            .option(&["cooperative=true"])
-            .workload(hunted::COMMITS)
+    fn with_fact(&self, msg: &Msg, name: &str, value: i64) -> Option<Msg> {
+        msg.with_fact(name, value)
     }
 }

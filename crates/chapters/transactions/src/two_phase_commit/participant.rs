@@ -57,7 +57,7 @@ impl TwoPhaseCommit {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         match *msg {
-            Msg::Work { txn, breaks_a_rule } if self.shows_phases => {
+            Msg::Work { txn, breaks_a_rule } if self.params.phases => {
                 if participant.has_not_voted(txn) {
                     participant.working.insert(txn, breaks_a_rule);
                 }
@@ -113,7 +113,7 @@ impl TwoPhaseCommit {
     }
 
     fn vote_yes(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
-        ctx.report(Fact::VotesYes { txn, variant: self.params.variant, shows_phases: self.shows_phases });
+        ctx.report(Fact::VotesYes { txn, variant: self.params.variant, shows_phases: self.params.phases });
         // Log the vote first. Otherwise a crash would lose both the vote and the work.
         if self.params.variant != Variant::VoteNotPersisted {
             log(Record::Yes { txn }, ctx);

@@ -7,7 +7,7 @@ use lightcone_kit::{declare::numbered, operations, params, variants, words::Text
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, monitors};
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Protocol, Rank, Status, Weight};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Ctx, Event, Protocol, Rank, Status, Weight};
 use lightcone_sim::{monitor::Monitor, single_step::Local, sorted::Set, time::Ns};
 
 pub struct MyProtocol(Params);
@@ -56,12 +56,14 @@ impl Protocol for MyProtocol {
     type Ret = String;
     const NAME: &str = "my_protocol";
     const TITLE: &str = "My protocol";
-    const CHAPTER: &str = "Consensus";
     const SUMMARY: &str = "Servers vote, and the one with a majority of votes leads";
-    const PARAMS: &[(&str, &str)] = Params::HELP;
-    const MISSING_RULE: fn(&str) -> Option<&'static str> = Variant::missing_rule;
-    const IS_DURATION: fn(&str) -> bool = Params::IS_DURATION;
-    const OPS: &[&str] = &["who"];
+    const INFO: Info = Info {
+        chapter: "Consensus",
+        missing_rule: Variant::missing_rule,
+        ops: &["who"],
+        ..Params::INFO
+    };
+    const PARTS: Parts<Self> = Parts::NONE.with_pictures();
 
     fn new(params: Params, _: Nodes) -> Result<Self, String> {
         Ok(Self(params))
@@ -106,13 +108,15 @@ impl Protocol for MyProtocol {
         }
     }
 
-    fn status(&self, state: &State, _: &Self::Stable) -> Status {
-        let (role, weight) = if state.is_leader { ("leader", Weight::Thick) } else { ("node", Weight::Thin) };
-        Status { role, weight, epoch: None }
-    }
-
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         monitors() // Checks the properties of `Explored` in every run.
+    }
+}
+
+impl Pictures for MyProtocol {
+    fn status(&self, state: &State, _: &Option<NodeId>) -> Status {
+        let (role, weight) = if state.is_leader { ("leader", Weight::Thick) } else { ("node", Weight::Thin) };
+        Status { role, weight, epoch: None }
     }
 }
 

@@ -50,7 +50,7 @@ pub fn Setup(props: &SetupProps) -> Html {
     let entry = protocol(&scenario.protocol);
     let form = Form { actions: &actions, scenario, wrong: &wrong };
     let is_system = scenario.protocol == "services";
-    let mut params = entry.map(|entry| entry.params.to_vec()).unwrap_or_default();
+    let mut params = entry.map(|entry| entry.info.params.to_vec()).unwrap_or_default();
     let own = params::of_program(&form);
     params.retain(|&(name, _)| own.is_none() && (!is_system || !matches!(name, "clients" | "tiers")));
     html! {

@@ -24,7 +24,7 @@ pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
         (CONNECTIONS.into(), "connections: in order".into()),
     ];
     let (old, actions) = (scenario.clone(), actions.clone());
-    let usual = entry.params;
+    let usual = entry.info.params;
     let onpick = Callback::from(move |chosen: String| {
         let mut new = (*old).clone();
         if chosen == CONNECTIONS {

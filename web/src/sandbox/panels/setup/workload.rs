@@ -24,7 +24,7 @@ const KEY_DISTRIBUTIONS: [(&str, &str); 4] = [
 
 pub fn workload(form: &Form<'_>, entry: &'static ProtocolEntry) -> Html {
     let workload = &form.scenario.workload;
-    if entry.ops.is_empty() && workload.ops.is_empty() {
+    if entry.info.ops.is_empty() && workload.ops.is_empty() {
         return Html::default();
     }
     let mode = match workload.mode {
@@ -54,7 +54,7 @@ fn set_mode(workload: &mut Workload, mode: &str, entry: &ProtocolEntry) {
         return workload.ops.clear();
     }
     if workload.ops.is_empty() {
-        workload.ops = parse_operations(entry.ops.first().unwrap_or(&""));
+        workload.ops = parse_operations(entry.info.ops.first().unwrap_or(&""));
     }
     if workload.every == Ns::ZERO && mode != "poisson" {
         workload.every = Ns::ms(100);
