@@ -46,7 +46,7 @@ pub fn whole_history_of(session: &dyn Session, now: Key) -> RunHistory {
 }
 
 fn earlier_calls(session: &dyn Session) -> Vec<String> {
-    session.promises().map(|promises| promises.earlier_calls).unwrap_or_default()
+    session.simulation().promises().map(|promises| promises.earlier_calls).unwrap_or_default()
 }
 
 fn recorded_after(earlier: &[String], session: &dyn Session, now: Key) -> RunHistory {

@@ -73,10 +73,10 @@ impl<'a> Simulation<'a> {
         let is_guarded = budget.max_events <= Budget::USUAL.max_events;
         let progress = loop {
             let portion = left.min(most);
-            let work = session.trace().order().len() as u64 + session.effort();
+            let work = session.trace().order().len() as u64 + session.simulation().effort();
             let progress = session.run_until(document.scenario.until, portion);
-            let has_run_away = session.runaway().is_some();
-            let done = (session.trace().order().len() as u64 + session.effort()).saturating_sub(work);
+            let has_run_away = session.simulation().runaway().is_some();
+            let done = (session.trace().order().len() as u64 + session.simulation().effort()).saturating_sub(work);
             left -= if has_run_away { done.min(portion) } else { portion };
             if progress == Progress::Done || left == 0 || has_run_away && is_guarded {
                 break progress;
@@ -88,7 +88,7 @@ impl<'a> Simulation<'a> {
         };
         let simulation = Simulation { entry, session, document, progress, budget, is_shortened };
 
-        if let Some(runaway) = simulation.session.runaway().filter(|_| is_guarded) {
+        if let Some(runaway) = simulation.session.simulation().runaway().filter(|_| is_guarded) {
             return Err(simulation.stopped(&runaway.to_string()));
         }
         if is_full { Err(simulation.out_of_memory("compute more")) } else { Ok(simulation) }

@@ -51,7 +51,7 @@ impl AnyStart {
         let mut run = runs.start(base.clone())?;
         let mut milestones = BTreeSet::new();
         while run.run_until(at, 1) == Progress::More {
-            if let Some(runaway) = run.runaway() {
+            if let Some(runaway) = run.simulation().runaway() {
                 return Err(format!("the run stops before this moment: {runaway}"));
             }
             if let Some(last) = run.trace().order().last() {

@@ -137,7 +137,7 @@ impl<'a> ScenarioBuilder<'a> {
 
     fn check_replay(&self, run: &dyn Session, found: &Counterexample) -> Result<(), ReplayError> {
         let is_broken = run.trace().violations().iter().any(|violation| violation.monitor == found.property);
-        if run.monitors().contains(&found.property) && !is_broken {
+        if run.simulation().monitors().contains(&found.property) && !is_broken {
             return Err(ReplayError(format!(
                 "the replayed run does not violate {}: a run cannot reproduce a node's random choices",
                 found.property

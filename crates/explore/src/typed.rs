@@ -8,7 +8,7 @@ use std::fmt::{Debug, Display};
 
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, World};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId, OpSource, TimerId};
-use lightcone_sim::protocol::{Effect, View};
+use lightcone_sim::protocol::{Parts, Effect, View};
 use lightcone_sim::session::Session;
 use lightcone_sim::single_step::{Answers, Local, Trigger, step};
 use lightcone_sim::time::Ns;
@@ -180,7 +180,7 @@ impl<P: Explored> Typed<P> {
         }
         let shows = match (&tables.watched, &local.state) {
             (Watched::Shown(shown), Some(state)) if counts && !me.is_client() => {
-                shown.is_in(protocol.status(state, &local.stable), &|| protocol.view(state, &local.stable))
+                shown.is_in(Parts::pictures(protocol).status(state, &local.stable), &|| Parts::pictures(protocol).view(state, &local.stable))
             }
             _ => false,
         };
@@ -349,17 +349,17 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn facts(&self, envelope: u32) -> Vec<(&'static str, i64)> {
-        self.protocol.facts(&self.envelope(envelope).msg)
+        Parts::forgery(&self.protocol).facts(&self.envelope(envelope).msg)
     }
 
     fn lie(&mut self, tables: &mut Tables, envelope: u32, name: &str, value: i64) -> Option<u32> {
         let &Envelope { from, to, ref msg } = self.envelope(envelope);
-        let msg = self.protocol.with_fact(msg, name, value)?;
+        let msg = Parts::forgery(&self.protocol).with_fact(msg, name, value)?;
         Some(self.number_envelope(tables, from, to, msg))
     }
 
     fn is_lie(&self, envelope: u32, name: &str, value: i64, lie: u32) -> bool {
-        self.protocol.with_fact(&self.envelope(envelope).msg, name, value).as_ref()
+        Parts::forgery(&self.protocol).with_fact(&self.envelope(envelope).msg, name, value).as_ref()
             == Some(&self.envelope(lie).msg)
     }
 
@@ -383,7 +383,7 @@ impl<P: Explored> Model for Typed<P> {
 
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>) {
         let (place, local) = &self.locals[local as usize];
-        let view = local.state.as_ref().map(|state| self.protocol.view(state, &local.stable));
+        let view = local.state.as_ref().map(|state| Parts::pictures(&self.protocol).view(state, &local.stable));
         (usize::from(*place), fields_of(view))
     }
 
@@ -394,7 +394,7 @@ impl<P: Explored> Model for Typed<P> {
 
     fn envelope_words(&self, envelope: u32) -> (NodeId, NodeId, String) {
         let envelope = self.envelope(envelope);
-        (envelope.from, envelope.to, self.protocol.describe(&envelope.msg).label)
+        (envelope.from, envelope.to, Parts::words(&self.protocol).describe(&envelope.msg).label)
     }
 
     fn envelope_in_full(&self, envelope: u32) -> String {
@@ -402,7 +402,7 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn timer_words(&self, timer: u32) -> String {
-        self.protocol.describe_timer(&self.timers[timer as usize])
+        Parts::words(&self.protocol).describe_timer(&self.timers[timer as usize])
     }
 
     fn timer_in_full(&self, timer: u32) -> String {

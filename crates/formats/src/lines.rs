@@ -100,7 +100,7 @@ pub(crate) fn label(session: &dyn Session, id: EventId, event: &EventRecord) -> 
     let node = id.node;
     match event.cause {
         Cause::Message(id) => session.written_label(id),
-        Cause::Timer(seq) => session.timer(TimerId { node, seq }),
+        Cause::Timer(seq) => session.simulation().timer(TimerId { node, seq }),
         Cause::Op(place) => {
             let op = session.trace().lane(node).and_then(|lane| lane.ops.get(place as usize));
             op.and_then(|op| session.op(op.id)).map(|(request, _)| request)

@@ -63,7 +63,7 @@ pub struct Tally {
     /// timers.
     pub untimed_runs: u64,
     pub events: u64,
-    /// The extra cost of slow handlers, as an equivalent number of events: see [`Session::effort`].
+    /// The extra cost of slow handlers, as an equivalent number of events: see [`Simulation::effort`].
     pub effort: u64,
     /// The number of runs that could not be fully judged, by reason.
     pub unjudged: BTreeMap<String, u64>,
@@ -77,7 +77,7 @@ pub struct Tally {
 impl Tally {
     pub(crate) fn add_work(&mut self, session: &dyn Session) {
         self.events += session.trace().order().len() as u64;
-        self.effort += session.effort();
+        self.effort += session.simulation().effort();
     }
 
     /// Whether too few runs were judged to say that nothing was found.
@@ -262,7 +262,7 @@ impl Block {
 
         // Messages to a paused server pile up even if the program is correct.
         let has_pause = trial.promises.hazards(&trial.scenario).has(Hazard::Pause);
-        if trial.session.runaway().is_some() && !has_pause
+        if trial.session.simulation().runaway().is_some() && !has_pause
             || Onset::find(trial.session.trace()).is_some()
             || *self.is_endless_when_calm.get_or_insert_with(try_calm)
         {

@@ -98,7 +98,7 @@ impl Moments {
     pub fn of(session: &dyn Session, from: Ns) -> Moments {
         let trace = session.trace();
         let (mut moments, mut sent_by_kind) = (Moments::default(), SentByKind::new());
-        let has_rare_ops = session.promises().is_some_and(|promises| !promises.rare_ops.is_empty());
+        let has_rare_ops = session.simulation().promises().is_some_and(|promises| !promises.rare_ops.is_empty());
         for &id in trace.order() {
             let Some(event) = trace.event(id) else { continue };
             let (moment, is_own) = ((event.at(), id), event.at() >= from);

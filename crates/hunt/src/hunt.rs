@@ -132,7 +132,7 @@ impl Hunt {
             fixed.params.extend(scenario.params.keys().cloned());
             (fixed.nodes, fixed.workload) = (true, scenario.script.iter().any(script::is_call));
         }
-        let promises = (entry.start)(scenario.clone())?.promises();
+        let promises = (entry.start)(scenario.clone())?.simulation().promises();
         let promises = promises.ok_or_else(|| {
             BadScenario("a recording cannot be hunted: it has no protocol to run again".to_owned())
         })?;

@@ -24,7 +24,7 @@ impl Failure {
         let node = event.node;
         let input = match record.cause {
             Cause::Message(id) => session.message(id).map(|message| message.label),
-            Cause::Timer(seq) => session.timer(TimerId { node, seq }),
+            Cause::Timer(seq) => session.simulation().timer(TimerId { node, seq }),
             _ => None,
         };
 

@@ -128,7 +128,7 @@ pub fn story(session: &dyn Session, failure: &Failure) -> Vec<Line> {
             }
         }
     }
-    for (id, form) in trace.messages().filter(|&(id, _)| id.copy == 0 && session.is_forged(id)) {
+    for (id, form) in trace.messages().filter(|&(id, _)| id.copy == 0 && session.simulation().is_forged(id)) {
         let label = session.message(id).map(|view| view.label).unwrap_or_default();
         let text = format!("{} is corrupted to “{label}”", words.message(id.original()));
         lines.push(Line { at: form.sent.0, text, is_fault: true });
@@ -253,7 +253,7 @@ impl Words for Names<'_> {
 
     fn timer(&self, id: TimerId) -> String {
         self.0
-            .timer(id)
+            .simulation().timer(id)
             .map_or_else(|| id.to_string(), |purpose| format!("{}'s timer “{purpose}”", self.node(id.node)))
     }
 

@@ -113,7 +113,7 @@ pub fn judge(session: &dyn Session) -> Judgement {
 }
 
 pub(crate) fn judge_in(session: &dyn Session, scope: Scope) -> Judgement {
-    let Some(promises) = session.promises() else { return Judgement::default() };
+    let Some(promises) = session.simulation().promises() else { return Judgement::default() };
     let scenario = session.scenario();
     Case { session, scenario, promises: &promises, hazards: promises.hazards(scenario) }.judge(scope)
 }
@@ -121,7 +121,7 @@ pub(crate) fn judge_in(session: &dyn Session, scope: Scope) -> Judgement {
 /// Finds the earliest failure up to `until`, ignoring invariants. Includes guarantees that are not promised under the
 /// run's faults, and checks `models` in addition to the protocol's own.
 pub fn judge_history(session: &dyn Session, until: Ns, models: &[Model]) -> Judgement {
-    let Some(promises) = session.promises() else { return Judgement::default() };
+    let Some(promises) = session.simulation().promises() else { return Judgement::default() };
     let promises = models.iter().fold(promises, |promises, model| promises.model(model.name(), None));
     let scenario = &Scenario { until, ..session.scenario().clone() };
     let case = Case { session, scenario, promises: &promises, hazards: promises.hazards(scenario) };
@@ -135,7 +135,7 @@ pub fn judge_history(session: &dyn Session, until: Ns, models: &[Model]) -> Judg
 /// Judges a run up to `until` on the models that the protocol promises with its parameters. A consistency model counts
 /// whatever the faults. Convergence counts only under the faults that it tolerates, since others may never end.
 pub fn judge_models(session: &dyn Session, until: Ns) -> Judgement {
-    let Some(promises) = session.promises() else { return Judgement::default() };
+    let Some(promises) = session.simulation().promises() else { return Judgement::default() };
     let scenario = &Scenario { until, ..session.scenario().clone() };
     let case = Case { session, scenario, promises: &promises, hazards: promises.hazards(scenario) };
 
@@ -244,7 +244,7 @@ pub(crate) struct Trial {
 impl Trial {
     fn start(hunt: &Hunt, scenario: Scenario) -> Result<Trial, BadScenario> {
         let session = (hunt.entry.start)(scenario.clone())?;
-        let promises = session.promises().unwrap_or_default();
+        let promises = session.simulation().promises().unwrap_or_default();
         Ok(Trial {
             hazards: promises.hazards(&scenario),
             session,
@@ -257,7 +257,7 @@ impl Trial {
 
     /// The events so far, with slow steps counted as several.
     pub fn work(&self) -> u64 {
-        self.session.trace().order().len() as u64 + self.session.effort()
+        self.session.trace().order().len() as u64 + self.session.simulation().effort()
     }
 
     fn case(&self) -> Case<'_> {
@@ -301,7 +301,7 @@ impl Trial {
                 .and_then(|onset| Failure::of_onset(&*self.session, onset));
             if failure.is_some()
                 || progress == Progress::Done
-                || self.session.runaway().is_some()
+                || self.session.simulation().runaway().is_some()
                 || work >= MAX_EVENTS
             {
                 return (self, Judgement { failure, unjudged: None });
@@ -314,7 +314,7 @@ impl Trial {
         self.scenario.until = self.session.trace().reached();
         self.is_endless = program::source(&self.scenario).is_some();
 
-        let unjudged = Some(match self.session.runaway() {
+        let unjudged = Some(match self.session.simulation().runaway() {
             Some(runaway) => runaway.to_string(),
             None if self.is_endless => format!(
                 "the run has more than {MAX_EVENTS} events. Do messages or timers multiply? Slow handlers count as several events"

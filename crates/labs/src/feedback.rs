@@ -110,14 +110,14 @@ impl Judge<'_> {
                     (Some(_), Some(first)) => {
                         let name = match fact.predicate {
                             Predicate::Violated(name) => {
-                                find_named(&self.session.declared_monitors(), name).unwrap_or(name)
+                                find_named(&self.session.simulation().declared_monitors(), name).unwrap_or(name)
                             }
                             _ => first,
                         };
                         format!("the invariant “{name}” broke{then}")
                     }
                     (None, Some(other)) => format!("the invariant “{other}” broke instead"),
-                    (_, None) if self.session.monitors().is_empty() => {
+                    (_, None) if self.session.simulation().monitors().is_empty() => {
                         "there are no invariants to check".to_owned()
                     }
                     (_, None) => "all invariants held".to_owned(),

@@ -155,6 +155,6 @@ fn shows_state(scene: &Scene, node: NodeId) -> bool {
     let is_named = |name: &str| scene.view.state.iter().flatten().any(|it| it == name);
     let view = scene.run.node(node, scene.playhead).and_then(|it| it.view).unwrap_or_default();
     is_named("clock")
-        || scene.run.pictures(node, scene.playhead).iter().any(|it| is_named(it.name))
+        || scene.run.simulation().pictures(node, scene.playhead).iter().any(|it| is_named(it.name))
         || view.fields.iter().any(|it| is_named(it.name))
 }

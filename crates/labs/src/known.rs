@@ -62,7 +62,7 @@ impl Predicate {
         let source = format!("when = {{ {bare} }}");
         let Block { when } = parse(&source).map_err(|error| error.text)?;
 
-        let monitors = &(entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?.declared_monitors();
+        let monitors = &(entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?.simulation().declared_monitors();
         let mut scenario = scenario.clone();
         scenario.workload.clients = scenario.workload.clients.max(MAX_CLIENTS);
         let known = Known { entry, monitors, scenario: &scenario, registry: &[*entry] };

@@ -174,7 +174,7 @@ impl Measure {
         let earlier = Some(now.at).filter(|&now| now < scenario.until);
         match (self, self.quantity(scenario)) {
             (Measure::Quantity(quantity), _) => quantity.of(scenario, earlier),
-            (_, Some(quantity)) if earlier.is_none() && session.blueprint().is_some() => {
+            (_, Some(quantity)) if earlier.is_none() && session.simulation().blueprint().is_some() => {
                 crate::quantity::remembered(scenario, &quantity.query, || {
                     Measured::of(session).map_err(|bad| bad.to_string())
                 })

@@ -112,7 +112,7 @@ pub(crate) fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) 
         Predicate::Always(part) if holds => format!("all the time, {}", clause(session, part, true)),
         Predicate::Always(part) => format!("at some moment, {}", clause(session, part, false)),
         Predicate::Violated(name) => {
-            let name = find_named(&session.declared_monitors(), name).unwrap_or(name);
+            let name = find_named(&session.simulation().declared_monitors(), name).unwrap_or(name);
             format!("the invariant “{name}” {is} violated")
         }
         Predicate::Safe(safe) if *safe == holds => "no invariant is violated".to_owned(),
@@ -198,7 +198,7 @@ fn count_clause(bound: Bound, holds: bool, noun: &str, more: &str, state: &str) 
 
 fn role(session: &dyn Session, role: &Role, holds: bool) -> String {
     // Match the lane header's wording: “leader 2”.
-    let epoch = role.epoch.map(|epoch| session.epoch_name(epoch)).filter(|name| !name.is_empty());
+    let epoch = role.epoch.map(|epoch| session.simulation().epoch_name(epoch)).filter(|name| !name.is_empty());
     let is = epoch.map_or_else(|| role.is.clone(), |epoch| format!("{} {epoch}", role.is));
     match role.node {
         Some(node) => format!("{node} {} {is}", if holds { "is" } else { "is not" }),

@@ -515,7 +515,7 @@ fn text_until_end_tag<'a>(
 }
 
 fn monitors(entry: &ProtocolEntry, scenario: &Scenario) -> Vec<&'static str> {
-    (entry.start)(scenario.clone()).map(|session| session.declared_monitors()).unwrap_or_default()
+    (entry.start)(scenario.clone()).map(|session| session.simulation().declared_monitors()).unwrap_or_default()
 }
 
 pub(crate) fn protocol_of<'a>(
@@ -532,7 +532,7 @@ pub(crate) fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Result<Box<dyn 
     let most = MAX_EVENTS.min(MAX_EVENTS_BY_SERVERS / u64::from(scenario.nodes.max(1)));
     match session.run_until(scenario.until, most) {
         Progress::Done => Ok(session),
-        Progress::More => Err(match session.runaway() {
+        Progress::More => Err(match session.simulation().runaway() {
             Some(runaway) => runaway.to_string(),
             None => format!("the run has more than {most} events"),
         }),

@@ -109,7 +109,7 @@ impl<'a> Sequel<'a> {
         let Some(episode) = self.summary_episodes(now).pop() else { return Vec::new() };
         let trace = self.run.trace();
         let is_related = |id| episode.events().any(|own| self.story.are_of_one_wave(own, id));
-        let refuses = |id| self.run.message(id).is_some_and(|it| self.run.legend().is_refusal(&it.label));
+        let refuses = |id| self.run.message(id).is_some_and(|it| self.run.simulation().legend().is_refusal(&it.label));
         let is_obstacle = |&id: &MsgId| {
             trace
                 .sender(id)

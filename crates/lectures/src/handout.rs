@@ -182,7 +182,7 @@ fn log_table(run: &dyn Session, now: Key) -> Vec<Vec<String>> {
     for log in &logs {
         rows.push(row(log.node.to_string(), &|index| {
             let item = &log.entries.iter().find(|entry| entry.item.index == index)?.item;
-            Some(match item.epoch.map(|epoch| run.epoch_name(epoch)) {
+            Some(match item.epoch.map(|epoch| run.simulation().epoch_name(epoch)) {
                 Some(epoch) if texts.len() == 1 => epoch,
                 Some(epoch) => format!("{epoch} {}", item.text),
                 None => item.text.clone(),

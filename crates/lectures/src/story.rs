@@ -78,7 +78,7 @@ fn simulate(scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Box<dyn S
     let entry = entry.ok_or(format!("`{}` is not the name of a protocol", excerpt(&scenario.protocol)))?;
     let mut run = (entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?;
     run.run_until(scenario.until, MAX_EVENTS);
-    run.runaway().map_or(Ok(run), |runaway| Err(runaway.to_string()))
+    run.simulation().runaway().map_or(Ok(run), |runaway| Err(runaway.to_string()))
 }
 
 fn stop(document: &Document, at: Key) -> Stop {

@@ -68,7 +68,7 @@ pub fn last_change(
     // Install a fresh probe. `session.marks` then runs the event's handler again, and the probe records the line of the
     // change.
     *own.world.probe.lock().ok()? = Some(unused);
-    session.marks(event);
+    session.simulation().marks(event);
     let probe = own.world.probe.lock().ok()?.take()?;
     Some(Change { event, line: probe.line.filter(|_| !probe.is_spent()) })
 }

@@ -15,7 +15,7 @@ use crate::session::{Progress, Session};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
-/// A type-erased protocol from which new runs can be started. Returned by [`Session::blueprint`].
+/// A type-erased protocol from which new runs can be started. Returned by [`Simulation::blueprint`].
 #[derive(Clone, Copy)]
 pub struct Blueprint(pub(crate) &'static Factory);
 
@@ -93,7 +93,7 @@ impl Measured {
         }
     }
 
-    /// See [`Session::runaway`].
+    /// See [`Simulation::runaway`].
     pub fn runaway(&self) -> Option<Runaway> {
         match &self.run {
             Run::Untraced(run) => run.guard.found,
@@ -152,7 +152,7 @@ impl Measured {
 }
 
 fn scenario_and_factory(session: &dyn Session) -> Result<(Scenario, &'static Factory), BadScenario> {
-    match session.blueprint() {
+    match session.simulation().blueprint() {
         Some(Blueprint(factory)) => Ok((session.scenario().clone(), factory)),
         None => Err(BadScenario("a recorded run has no workload to measure".to_owned())),
     }

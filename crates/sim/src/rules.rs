@@ -41,13 +41,13 @@ pub fn variant(scenario: &Scenario) -> &str {
 
 /// The notice `Rule off: …` that every picture shows if the run's variant leaves out a rule.
 pub fn sign(session: &dyn Session) -> Option<String> {
-    session.missing_rule(variant(session.scenario())).map(|rule| format!("Rule off: “{rule}”"))
+    session.simulation().missing_rule(variant(session.scenario())).map(|rule| format!("Rule off: “{rule}”"))
 }
 
 /// Whether the pseudocode marks any line as part of a rule that a variant leaves out: see [`Switch`].
 pub fn has_switches(session: &dyn Session) -> bool {
-    let lines = session.pseudocode().unwrap_or_default().lines().filter_map(|line| line.split_once("| "));
-    lines.flat_map(|(head, _)| words_with_prefix(head, '-')).any(|name| session.missing_rule(name).is_some())
+    let lines = session.simulation().pseudocode().unwrap_or_default().lines().filter_map(|line| line.split_once("| "));
+    lines.flat_map(|(head, _)| words_with_prefix(head, '-')).any(|name| session.simulation().missing_rule(name).is_some())
 }
 
 /// A rule that a variant leaves out.
@@ -124,8 +124,8 @@ impl Card {
     /// Replays `event`, and returns the pseudocode with the lines that it ran highlighted. Returns `None` if the
     /// protocol has no pseudocode.
     pub fn at(session: &dyn Session, event: Option<EventId>) -> Option<Card> {
-        let (text, scenario) = (session.pseudocode()?, session.scenario());
-        let marks = event.map_or_else(Vec::new, |event| session.marks(event));
+        let (text, scenario) = (session.simulation().pseudocode()?, session.scenario());
+        let marks = event.map_or_else(Vec::new, |event| session.simulation().marks(event));
         let mut sections = Vec::new();
         let mut section = Section::default();
         for (head, code) in text.lines().filter_map(|line| line.split_once("| ")) {
@@ -179,7 +179,7 @@ pub(crate) fn deciding_field<'a>(
 /// The marks of the pseudocode lines that `event` ran, without those whose explanation is a sentence other than
 /// `decision`.
 fn marks_behind(session: &dyn Session, event: EventId, decision: &str) -> Vec<Mark> {
-    let mut marks = session.marks(event);
+    let mut marks = session.simulation().marks(event);
     marks.retain(|mark| mark.decision.clone().is_none_or(|own| session.scenario().named(own) == decision));
     marks
 }
@@ -187,7 +187,7 @@ fn marks_behind(session: &dyn Session, event: EventId, decision: &str) -> Vec<Ma
 /// The first purpose (`> label: sentence`) among the lines that ran for `decision`. `None` if the variant leaves out a
 /// rule, because any purpose may depend on that rule.
 pub(crate) fn purpose<'a>(session: &'a dyn Session, event: EventId, decision: &str) -> Option<&'a str> {
-    let text = session.pseudocode().filter(|_| sign(session).is_none())?;
+    let text = session.simulation().pseudocode().filter(|_| sign(session).is_none())?;
     let marks = marks_behind(session, event, decision);
     let has_run = |label: &str| {
         marks.iter().any(|mark| match mark.condition {
@@ -202,7 +202,7 @@ pub(crate) fn purpose<'a>(session: &'a dyn Session, event: EventId, decision: &s
 
 fn field_of<'a>(session: &'a dyn Session, marks: &[Mark]) -> Option<&'a str> {
     let scenario = session.scenario();
-    session.pseudocode()?.lines().rev().filter_map(|line| line.split_once("| ")).find_map(|(head, code)| {
+    session.simulation().pseudocode()?.lines().rev().filter_map(|line| line.split_once("| ")).find_map(|(head, code)| {
         let field = words_with_prefix(head, '?').next()?;
         (suits_params(head, scenario) && Line::read(head, code, session, marks)?.is_lit).then_some(field)
     })
@@ -255,7 +255,7 @@ impl Line {
         let switch = |name: &str| {
             Some(Switch {
                 variant: name.to_owned(),
-                rule: session.missing_rule(name)?,
+                rule: session.simulation().missing_rule(name)?,
                 is_off: name == variant,
             })
         };

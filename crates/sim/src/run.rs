@@ -5,20 +5,12 @@ use std::marker::PhantomData;
 
 use crate::call::TypedCall;
 use crate::engine::{Adapter, Engine, Factory, Playback};
-use crate::fact::Phrase;
 use crate::ids::{EventId, MsgId, NodeId, OpId, TimerId};
-use crate::illustration::{Illustration, Kind};
-use crate::measured::Blueprint;
-use crate::numbers::{Gauge, Served};
 use crate::order::Key;
-use crate::pictures::{Legend, Picture};
-use crate::promise::Promises;
 use crate::protocol::any::{cast, cast_some};
-use crate::protocol::{Awaited, LogView, MsgView, Protocol};
-use crate::rules::Mark;
-use crate::runaway::Runaway;
+use crate::protocol::{LogView, MsgView, Protocol};
 use crate::scenario::Scenario;
-use crate::session::{EventExplanation, NodeView, Pending, Progress, Session};
+use crate::session::{Simulation, EventExplanation, NodeView, Pending, Progress, Session};
 use crate::time::Ns;
 use crate::trace::Trace;
 use crate::validate::BadScenario;
@@ -161,16 +153,12 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.run_until(until, max_events)
     }
 
-    fn runaway(&self) -> Option<Runaway> {
-        self.engine.runaway()
-    }
-
-    fn effort(&self) -> u64 {
-        self.engine.effort()
-    }
-
     fn as_any(&self) -> &dyn Any {
         self
+    }
+
+    fn simulation(&self) -> &dyn Simulation {
+        &*self.engine
     }
 
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView> {
@@ -179,58 +167,6 @@ impl<P: Protocol> Session for Run<P> {
 
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
         self.engine.log(node, now, before, count)
-    }
-
-    fn legend(&self) -> Legend {
-        self.engine.legend()
-    }
-
-    fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
-        self.engine.pictures(node, now)
-    }
-
-    fn illustration_kind(&self) -> Option<Kind> {
-        self.engine.illustration_kind()
-    }
-
-    fn illustrate(&self, now: Key) -> Option<Illustration> {
-        self.engine.illustrate(now)
-    }
-
-    fn gauges(&self, node: NodeId, now: Key) -> Vec<Gauge> {
-        self.engine.gauges(node, now)
-    }
-
-    fn served(&self, event: EventId) -> Vec<Served> {
-        self.engine.served(event)
-    }
-
-    fn missing_rule(&self, variant: &str) -> Option<&'static str> {
-        self.engine.missing_rule(variant)
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        self.engine.pseudocode()
-    }
-
-    fn marks(&self, event: EventId) -> Vec<Mark> {
-        self.engine.marks(event)
-    }
-
-    fn phrases(&self, event: EventId) -> Vec<Phrase> {
-        self.engine.phrases(event)
-    }
-
-    fn reads_clock(&self, event: EventId) -> bool {
-        self.engine.reads_clock(event)
-    }
-
-    fn call_of(&self, id: MsgId) -> Option<OpId> {
-        self.engine.call_of(id)
-    }
-
-    fn blueprint(&self) -> Option<Blueprint> {
-        self.engine.blueprint()
     }
 
     fn pending(&self, now: Key) -> Vec<Pending> {
@@ -245,26 +181,6 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.message(id)
     }
 
-    fn facts(&self, id: MsgId) -> Vec<(&'static str, i64)> {
-        self.engine.facts(id)
-    }
-
-    fn is_forged(&self, id: MsgId) -> bool {
-        self.engine.is_forged(id)
-    }
-
-    fn timer(&self, id: TimerId) -> Option<String> {
-        self.engine.timer(id)
-    }
-
-    fn timer_name(&self, id: TimerId) -> Option<String> {
-        self.engine.timer_name(id)
-    }
-
-    fn awaited(&self, id: TimerId) -> Option<Awaited> {
-        self.engine.awaited(id)
-    }
-
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         self.engine.op(id)
     }
@@ -277,32 +193,8 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.written_label(id)
     }
 
-    fn words_if_call(&self, text: String) -> String {
-        self.engine.words_if_call(text)
-    }
-
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {
         self.engine.typed_call(id)
-    }
-
-    fn epoch_name(&self, epoch: u64) -> String {
-        self.engine.epoch_name(epoch)
-    }
-
-    fn monitors(&self) -> Vec<&'static str> {
-        self.engine.monitors()
-    }
-
-    fn declared_monitors(&self) -> Vec<&'static str> {
-        self.engine.declared_monitors()
-    }
-
-    fn promises(&self) -> Option<Promises> {
-        self.engine.promises()
-    }
-
-    fn epoch_noun(&self) -> &'static str {
-        self.engine.epoch_noun()
     }
 
     fn hash_of(&self, event: EventId) -> [u8; 32] {

@@ -118,7 +118,7 @@ pub(crate) fn awaited_peers(session: &dyn Session, timer: TimerId, now: Key) -> 
     let trace = session.trace();
     let node = timer.node;
     let set = EventId { node, index: trace.timer(timer)?.event };
-    let awaits_message = session.awaited(timer)? == Awaited::Message;
+    let awaits_message = session.simulation().awaited(timer)? == Awaited::Message;
     let is_silent = |&peer: &NodeId| {
         let mut later = set.index + 1..=trace.node_count_until(node, now);
         !later.any(|index| trace.received_at(EventId { node, index }).any(|id| id.node == peer))

@@ -6,13 +6,13 @@ use std::hash::Hash;
 
 use lightcone_sim::call::{Request, TypedCall};
 use lightcone_sim::hash::PortableHasher;
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogView, MsgView, View};
 use lightcone_sim::recorded::TraceBuilder;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::session::{
-    Annotation, Condition, CutLine, EventExplanation, NodeView, Pending, PendingItem, Progress, Session,
+    SketchMarks, Annotation, Condition, CutLine, EventExplanation, NodeView, Pending, PendingItem, Progress, Session,
 };
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, Fate, FateKind, Trace};
@@ -237,6 +237,10 @@ impl Session for Playback {
         self
     }
 
+    fn sketch(&self) -> &dyn SketchMarks {
+        self
+    }
+
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView> {
         let trace = self.trace();
         let (status, index) = (trace.status(node, now), trace.node_count_until(node, now));
@@ -287,18 +291,6 @@ impl Session for Playback {
             .filter(|label| !label.is_empty())
     }
 
-    fn cut_lines(&self) -> &[CutLine] {
-        &self.cut_lines
-    }
-
-    fn has_own_times(&self) -> bool {
-        self.sketch.has_times
-    }
-
-    fn annotations(&self) -> &[Annotation] {
-        &self.sketch.annotations
-    }
-
     fn message(&self, id: MsgId) -> Option<MsgView> {
         let place = *self.lane(id.node)?.messages.get(id.seq.checked_sub(1)? as usize)?;
         let Item::Message { from, to, label, .. } = &self.sketch.items[place].1 else { return None };
@@ -306,23 +298,6 @@ impl Session for Playback {
         let sentence =
             format!("{} sends {what} to {}", self.sketch.nodes[from.lane], self.sketch.nodes[to.lane]);
         Some(MsgView { kind: "message", label: label.clone(), sentence, epoch: None, routine: false })
-    }
-
-    fn is_dashed(&self, id: MsgId) -> bool {
-        let place = || self.lane(id.node)?.messages.get(id.seq.checked_sub(1)? as usize);
-        place().is_some_and(|&place| self.sketch.dashed.contains(&self.sketch.items[place].0))
-    }
-
-    fn facts(&self, _: MsgId) -> Vec<(&'static str, i64)> {
-        Vec::new()
-    }
-
-    fn is_forged(&self, _: MsgId) -> bool {
-        false
-    }
-
-    fn timer(&self, _: TimerId) -> Option<String> {
-        None
     }
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
@@ -344,14 +319,6 @@ impl Session for Playback {
         Some(TypedCall::of_words(&request, result.as_deref(), &is_stored))
     }
 
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
-    fn monitors(&self) -> Vec<&'static str> {
-        Vec::new()
-    }
-
     fn hash_of(&self, event: EventId) -> [u8; 32] {
         let mut hasher = PortableHasher::default();
         self.hash_event(event, &mut hasher);
@@ -367,5 +334,24 @@ impl Session for Playback {
             hasher.clone().finish_all()
         };
         moments.iter().map(up_to).collect()
+    }
+}
+
+impl SketchMarks for Playback {
+    fn cut_lines(&self) -> &[CutLine] {
+        &self.cut_lines
+    }
+
+    fn has_own_times(&self) -> bool {
+        self.sketch.has_times
+    }
+
+    fn annotations(&self) -> &[Annotation] {
+        &self.sketch.annotations
+    }
+
+    fn is_dashed(&self, id: MsgId) -> bool {
+        let place = || self.lane(id.node)?.messages.get(id.seq.checked_sub(1)? as usize);
+        place().is_some_and(|&place| self.sketch.dashed.contains(&self.sketch.items[place].0))
     }
 }

@@ -140,7 +140,7 @@ fn random(
     let mut random = Random::new(seed);
     let mut scenario = carried(random.scenario(protocol, 3..=5));
     let calm = Case { name: format!("{}, calm {seed}", protocol.name), protocol, scenario: scenario.clone() };
-    random.add_faults(&mut scenario, &*calm.run(MAX_EVENTS)?, protocol.ops);
+    random.add_faults(&mut scenario, &*calm.run(MAX_EVENTS)?, protocol.info.ops);
     Ok(scenario)
 }
 
@@ -159,7 +159,7 @@ fn everything(
     }
     let calm = Case { name: format!("{}, calm {seed}", protocol.name), protocol, scenario: scenario.clone() };
     let calm = calm.run(MAX_EVENTS)?;
-    random.add_faults(&mut scenario, &*calm, protocol.ops);
+    random.add_faults(&mut scenario, &*calm, protocol.info.ops);
     random.add_model_deeds(&mut scenario, &*calm, true);
     Ok(scenario)
 }

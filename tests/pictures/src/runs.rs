@@ -1,6 +1,6 @@
 //! Random runs with faults, which nobody prepared: as the sandbox shows them, and with the automatic focus.
 
-use lightcone_diagram::{AUTO_STATE, Focus, Frame, Layout, View};
+use lightcone_diagram::{Ink, AUTO_STATE, Focus, Frame, Layout, View};
 use lightcone_protocols::all;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;

@@ -73,7 +73,7 @@ fn rewrite(rng: &mut SplitMix64, run: &dyn Session) -> Vec<(Ns, Action)> {
     let messages: Vec<MsgId> = run.trace().messages().map(|(id, _)| id).collect();
     let Some(message) = pick(rng, &messages) else { return vec![] };
     let Some(record) = run.trace().message(message) else { return vec![] };
-    let Some((field, truth)) = pick(rng, &run.facts(message)) else { return vec![] };
+    let Some((field, truth)) = pick(rng, &run.simulation().facts(message)) else { return vec![] };
     let way = record.fate.lost.0.min(run.trace().reached()).since(record.sent.0);
     let at = record.sent.0 + Ns(1 + below(rng, way.0));
     let value = truth + below(rng, 9) as i64 - 2;
@@ -87,7 +87,7 @@ fn byzantine(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Ve
     let later = Ns((at.0 + 1 + below(rng, 800_000_000)).min(scenario.until.0));
     let how = How::ALL[below(rng, 4) as usize];
     let to = if one_in(rng, 3) { pick(rng, &nodes) } else { None };
-    let facts: Vec<_> = run.trace().messages().take(200).flat_map(|(id, _)| run.facts(id)).collect();
+    let facts: Vec<_> = run.trace().messages().take(200).flat_map(|(id, _)| run.simulation().facts(id)).collect();
     let fact = pick(rng, &facts).map(|(name, truth)| (name.to_owned(), truth + below(rng, 4) as i64));
     let (field, value) = match how {
         How::Lie => fact.unwrap_or(("value".to_owned(), 1)),

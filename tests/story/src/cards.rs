@@ -39,16 +39,16 @@ fn assert_reached(mut missing: Vec<(usize, &Line)>, mut stories: impl Iterator<I
     while !missing.is_empty() {
         let story = stories.next().unwrap_or_else(|| panic!("no run lights {missing:?}"));
         let run = story.session();
-        let heads = run.pseudocode().unwrap().lines().filter_map(|line| Some(line.split_once('|')?.0));
+        let heads = run.simulation().pseudocode().unwrap().lines().filter_map(|line| Some(line.split_once('|')?.0));
         let known: BTreeSet<&str> = heads.flat_map(str::split_whitespace).collect();
         for (label, _) in
-            run.pseudocode().unwrap().lines().filter_map(|line| line.strip_prefix("> ")?.split_once(": "))
+            run.simulation().pseudocode().unwrap().lines().filter_map(|line| line.strip_prefix("> ")?.split_once(": "))
         {
             assert!(known.contains(label.trim_start_matches('!')), "a purpose has the unknown label {label}");
         }
 
         for &event in run.trace().order() {
-            for mark in run.marks(event).into_iter().filter(|mark| labels.insert(mark.label.clone())) {
+            for mark in run.simulation().marks(event).into_iter().filter(|mark| labels.insert(mark.label.clone())) {
                 assert!(known.contains(mark.label.as_str()), "no line has the label {}", mark.label);
                 let card = Card::at(run, Some(event)).unwrap();
                 missing.retain(|&(place, _)| !lines(&card).nth(place).unwrap().is_lit);
@@ -71,14 +71,14 @@ pub fn assert_every_line_runs(entry: &ProtocolEntry, usual: Scenario, scripted: 
 
     let story = play(entry, usual.clone());
     let heads =
-        story.session().pseudocode().unwrap().lines().filter_map(|line| Some(line.split_once('|')?.0));
+        story.session().simulation().pseudocode().unwrap().lines().filter_map(|line| Some(line.split_once('|')?.0));
     let variants: BTreeSet<&str> =
         heads.flat_map(str::split_whitespace).filter_map(|word| word.strip_prefix(['-', '+'])).collect();
     for variant in variants {
         let broken = with(usual.clone(), "variant", variant);
         let card = unlit_card(entry, broken.clone());
         assert!(lines(&card).any(|line| line.is_struck), "{variant}");
-        assert!(story.session().missing_rule(variant).is_some(), "{variant} names no rule");
+        assert!(story.session().simulation().missing_rule(variant).is_some(), "{variant} names no rule");
         let added = lines(&card)
             .enumerate()
             .filter(|(_, line)| !line.is_struck && lines(&correct).all(|other| other != *line));

@@ -1,6 +1,7 @@
 //! Helpers that script client calls and check the resulting histories.
 
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
+use lightcone_sim::protocol::Protocol;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};

@@ -10,11 +10,12 @@ pub mod script;
 pub mod shared_log;
 pub mod texts;
 
+use lightcone_sim::run::Run;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Form, Item, Standing};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::protocol::{default_scenario, Protocol};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::session::{Progress, Session};
@@ -31,7 +32,7 @@ pub fn with(mut scenario: Scenario, name: &str, value: impl Into<Value>) -> Scen
 }
 
 pub fn example<P: Protocol>(title: &str) -> Scenario {
-    let found = P::examples().into_iter().find(|(name, _)| *name == title);
+    let found = (P::INFO.examples)().into_iter().find(|(name, _)| *name == title);
     found.unwrap_or_else(|| panic!("no example is called `{title}`")).1
 }
 
@@ -87,7 +88,7 @@ impl Played {
                 _ => format!("[{text}]"),
             }
         };
-        let pictures = self.0.pictures(node, Key::end_of(at)).into_iter();
+        let pictures = self.0.simulation().pictures(node, Key::end_of(at)).into_iter();
         let words = pictures.filter(|picture| picture.name == name).flat_map(|picture| match picture.form {
             Form::Value(item) => vec![word(item)],
             Form::Set(items) => items.into_iter().map(word).collect(),

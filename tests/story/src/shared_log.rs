@@ -2,6 +2,7 @@
 
 use std::marker::PhantomData;
 
+use lightcone_sim::protocol::Protocol;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;

@@ -155,7 +155,7 @@ impl Shown<'_> {
         // A headline without a rank is no outcome, but a count or a wait.
         let lane = trace.lane(id.node).expect("the node has run");
         let headlines = lane.headlines.iter().filter(|headline| headline.event == id.index);
-        for (_, phrase) in headlines.zip(run.phrases(id)).filter(|(headline, _)| headline.rank.is_some()) {
+        for (_, phrase) in headlines.zip(run.simulation().phrases(id)).filter(|(headline, _)| headline.rank.is_some()) {
             let (node, outcome) = (id.node, Heading::from(phrase).to_string());
             let names_node = outcome.starts_with(&format!("{node} "));
             lines.push(if names_node { format!("  {outcome}") } else { format!("  {node}: {outcome}") });

@@ -62,7 +62,7 @@ fn texts(run: &dyn Session, id: EventId) -> Vec<(&'static str, String)> {
         texts.extend([("label", view.label), ("message", view.sentence)]);
     }
 
-    for picture in run.pictures(id.node, trace.event(id).unwrap().key) {
+    for picture in run.simulation().pictures(id.node, trace.event(id).unwrap().key) {
         let cells = match picture.form {
             Form::Log { items, .. } => items.into_iter().map(|item| item.text).collect(),
             Form::Value(item) => vec![item.text, item.version],
@@ -71,7 +71,7 @@ fn texts(run: &dyn Session, id: EventId) -> Vec<(&'static str, String)> {
             Form::Span(name) => vec![name],
             _ => Vec::new(),
         };
-        texts.extend(cells.into_iter().chain(picture.settled).map(|it| ("picture", run.words_if_call(it))));
+        texts.extend(cells.into_iter().chain(picture.settled).map(|it| ("picture", run.simulation().words_if_call(it))));
     }
     texts
 }

@@ -59,7 +59,7 @@ impl Picture {
 pub fn offered(requested: ViewKind, session: &dyn Session) -> ViewKind {
     let is_offered = match requested {
         ViewKind::Logs => has_logs(session),
-        ViewKind::Illustration(kind) => kind == Kind::Cut || session.illustration_kind() == Some(kind),
+        ViewKind::Illustration(kind) => kind == Kind::Cut || session.simulation().illustration_kind() == Some(kind),
         _ => true,
     };
     if is_offered { requested } else { ViewKind::SpaceTime }

@@ -115,7 +115,7 @@ impl Run {
     fn stretch(&mut self, ms: f64, least: u64) {
         let (begin, memory, mut count) = ((self.clock)(), Watch::begin(), 0);
         let mut session = self.session.borrow_mut();
-        while !(self.is_full || (self.is_guarded && session.runaway().is_some())) {
+        while !(self.is_full || (self.is_guarded && session.simulation().runaway().is_some())) {
             self.progress = session.run_until(self.wanted, EVENTS_PER_CLOCK_CHECK);
             count += EVENTS_PER_CLOCK_CHECK;
             if self.progress == Progress::Done {
@@ -245,7 +245,7 @@ impl Run {
 
     /// The reason why a program's run was stopped.
     pub fn runaway(&self) -> Option<Runaway> {
-        self.session().runaway().filter(|_| self.is_guarded)
+        self.session().simulation().runaway().filter(|_| self.is_guarded)
     }
 
     pub fn is_full(&self) -> bool {

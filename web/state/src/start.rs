@@ -43,7 +43,7 @@ impl OpenDocument {
     pub fn opening_illustration(&self) -> Option<Kind> {
         self.run
             .session()
-            .illustration_kind()
+            .simulation().illustration_kind()
             .filter(|_| ILLUSTRATED_PROTOCOLS.contains(&self.scenario.protocol.as_str()))
     }
 
@@ -63,7 +63,7 @@ impl OpenDocument {
     pub fn awaits_time_out(&self) -> bool {
         let session = self.run.session();
         let is_time_out =
-            |what| matches!(what, PendingItem::Timer(id) if session.awaited(id) == Some(Awaited::Message));
+            |what| matches!(what, PendingItem::Timer(id) if session.simulation().awaited(id) == Some(Awaited::Message));
         let leads =
             |node| session.trace().status(node, self.now).is_some_and(|it| it.weight == Weight::Thick);
         self.editing().ends_with_edits

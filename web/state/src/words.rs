@@ -109,7 +109,7 @@ pub fn loss(id: MsgId, session: &dyn Session) -> Option<String> {
 }
 
 pub fn timer(id: TimerId, scenario: &Scenario, session: &dyn Session) -> String {
-    let what = session.timer(id).unwrap_or_else(|| "timer".to_owned());
+    let what = session.simulation().timer(id).unwrap_or_else(|| "timer".to_owned());
     format!("{} of {} ({id})", what, name(scenario, id.node))
 }
 
@@ -134,7 +134,7 @@ impl Words for Named<'_> {
     }
 
     fn call(&self, written: &str) -> String {
-        self.session.words_if_call(written.to_owned())
+        self.session.simulation().words_if_call(written.to_owned())
     }
 
     fn message(&self, message: MsgId) -> String {

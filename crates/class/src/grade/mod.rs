@@ -332,7 +332,7 @@ impl Grader {
         let mut session =
             (protocol(&self.registry, made)?.start)(made.clone()).map_err(|bad| bad.to_string())?;
         if session.run_until(made.until, MAX_EVENTS) == Progress::More {
-            return Err(match session.runaway() {
+            return Err(match session.simulation().runaway() {
                 Some(runaway) => runaway.to_string(),
                 None => format!("it has more than {MAX_EVENTS} events"),
             });

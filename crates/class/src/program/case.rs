@@ -148,7 +148,7 @@ impl Case {
 /// cause, and a short run opens quickly.
 fn too_much_work(session: &dyn Session) -> (Ns, String) {
     let trace = session.trace();
-    let cause = match session.runaway() {
+    let cause = match session.simulation().runaway() {
         Some(runaway) => format!(", and {runaway}."),
         None => ". Do messages or timers multiply?".to_owned(),
     };

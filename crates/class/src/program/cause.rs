@@ -119,18 +119,18 @@ fn answer(session: &dyn Session, receipt: EventId) -> Option<Sign> {
 /// The first event at which the picture of a log loses a committed entry, or contradicts one.
 fn damaged_log(session: &dyn Session) -> Option<Sign> {
     let trace = session.trace();
-    let enough = session.effort() + WORK;
+    let enough = session.simulation().effort() + WORK;
     let mut logs: BTreeMap<&str, PicturedLog> = BTreeMap::new();
 
     for &event in trace.order().iter().filter(|event| !event.node.is_client()) {
-        for picture in session.pictures(event.node, trace.event(event)?.key) {
+        for picture in session.simulation().pictures(event.node, trace.event(event)?.key) {
             if let Form::Log { items, .. } = picture.form
                 && let Some(damage) = logs.entry(picture.name).or_default().damage(event.node, items)
             {
                 return Some((event, format!("In the picture “{}”, {damage}.", picture.name)));
             }
         }
-        if (logs.is_empty() && event.index > 1) || session.effort() > enough {
+        if (logs.is_empty() && event.index > 1) || session.simulation().effort() > enough {
             break;
         }
     }

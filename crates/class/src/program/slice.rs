@@ -111,7 +111,7 @@ impl<'a> Slicer<'a> {
     pub fn changes_before(&self, step: EventId) -> Vec<EventId> {
         let source: Vec<&str> =
             program::source(self.session.scenario()).unwrap_or_default().lines().collect();
-        let marks = self.session.marks(step);
+        let marks = self.session.simulation().marks(step);
         let lines =
             marks.iter().filter_map(|mark| source.get(mark.label.parse::<usize>().ok()?.checked_sub(1)?));
         let is_gap = |letter: char| !letter.is_alphanumeric() && !matches!(letter, '_' | '$');

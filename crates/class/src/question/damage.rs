@@ -51,7 +51,7 @@ impl Question {
 
         let key = |event| trace.event(event).map(|it| it.key);
         let text = trace.violations().first().filter(|it| key(it.event) >= key(event))?.text.clone();
-        let rule = played.session.missing_rule(rules::variant(played.session.scenario()))?;
+        let rule = played.session.simulation().missing_rule(rules::variant(played.session.scenario()))?;
         Some(Damage { rule, text, event, played })
     }
 }

@@ -95,7 +95,7 @@ impl Played {
 
         let runs_line = |&event: &EventId| {
             let line = draw.case.line.as_ref();
-            line.is_none_or(|line| self.session.marks(event).iter().any(|mark| mark.label == *line))
+            line.is_none_or(|line| self.session.simulation().marks(event).iter().any(|mark| mark.label == *line))
         };
         let own = self.session.trace().order().iter().filter(|event| Some(event.node) == draw.you);
         own.copied().rfind(runs_line).map(Some).ok_or("no step runs the case's line".to_owned())

@@ -87,7 +87,7 @@ fn promises_that_fork_stop_a_run_early() {
     let scenario = json!({ "version": 1, "protocol": "own", "params": { "source": source }, "nodes": 1, "seed": 1, "until": "1s" });
     let mut run = (entry.start)(from_json(&scenario.to_string()).unwrap().scenario).unwrap();
     run.run_until(Ns::s(1), 20_000);
-    assert_eq!(run.runaway(), Some(Runaway::ForkingTimers));
+    assert_eq!(run.simulation().runaway(), Some(Runaway::ForkingTimers));
 }
 
 /// Five servers, of which three fail. A burst of 32 calls follows, and then five calls a second.

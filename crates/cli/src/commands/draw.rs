@@ -229,7 +229,7 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
     }
     let Document { view, quiz, .. } = &simulation.document;
     let mut screen = Screen::of(view, *quiz).map_err(|error| Failure::BadInput(error.to_string()))?;
-    if picture.rule && simulation.session.pseudocode().is_none() {
+    if picture.rule && simulation.session.simulation().pseudocode().is_none() {
         return Failure::bad(format!("--rule: {} has no pseudocode", simulation.entry.name));
     }
     screen.shows_rule |= picture.rule;

@@ -78,14 +78,14 @@ fn promised(registry: &[ProtocolEntry], query: &Query) -> Vec<&'static str> {
         return Vec::new();
     };
 
-    let promises = run.promises().unwrap_or_default().list;
+    let promises = run.simulation().promises().unwrap_or_default().list;
     let to_clients = promises.into_iter().filter(|it| it.under.is_some() && query.has_calls);
     let to_clients = to_clients.filter_map(|it| match it.guarantee {
         Guarantee::Model(name) => Some(name),
         Guarantee::Service => Some("service"),
         _ => None,
     });
-    run.monitors().into_iter().chain(to_clients).collect()
+    run.simulation().monitors().into_iter().chain(to_clients).collect()
 }
 
 struct Searcher<'a> {
@@ -150,7 +150,7 @@ fn query(
 
             let runaway = (entry.start)(scenario.clone()).ok().and_then(|mut run| {
                 run.run_until(scenario.until, TRIAL_EVENTS);
-                run.runaway()
+                run.simulation().runaway()
             });
 
             if let Some(runaway) = runaway {

@@ -14,7 +14,7 @@ pub(super) fn run(registry: &[ProtocolEntry], out: &mut dyn Write) -> Result<Cod
         writeln!(out, "{}  {}. {}", entry.name, entry.title, entry.summary)?;
         let usual = (entry.default_params)();
         let settings: Vec<(String, &str)> = entry
-            .params
+            .info.params
             .iter()
             .map(|&(name, meaning)| {
                 let default = usual.get(name).map_or_else(String::new, |value| format!("={value}"));
@@ -27,7 +27,7 @@ pub(super) fn run(registry: &[ProtocolEntry], out: &mut dyn Write) -> Result<Cod
         }
         if let Some(connected) = entry.connected {
             let own = |name: &str| name == TRANSPORT || entry.info.params.iter().any(|(known, _)| *known == name);
-            let more = connected().params.iter().map(|(name, _)| *name).filter(|name| !own(name));
+            let more = connected().info.params.iter().map(|(name, _)| *name).filter(|name| !own(name));
             let more: Vec<&str> = more.collect();
             writeln!(out, "    --transport connections, with {}", more.join(", "))?;
         }

@@ -74,7 +74,7 @@ impl Moment<'_> {
                 writeln!(out, "  {}: {}{disk}", field.name, field.value)?;
             }
             for item in self.log(node, &view) {
-                let epoch = item.epoch.map_or(String::new(), |it| format!(" [{}]", self.run.epoch_name(it)));
+                let epoch = item.epoch.map_or(String::new(), |it| format!(" [{}]", self.run.simulation().epoch_name(it)));
                 let committed = if item.committed { " (committed)" } else { "" };
                 writeln!(out, "  log {}{epoch}: {}{committed}", item.index, item.text)?;
             }

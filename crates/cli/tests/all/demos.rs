@@ -55,7 +55,7 @@ fn broken_variants(entry: &ProtocolEntry) -> Vec<String> {
     let text = listed.chain(error.as_deref()).collect::<Vec<_>>().join(" ");
 
     let mut names: Vec<&str> = text.split(|c: char| !c.is_alphanumeric() && c != '-').collect();
-    names.retain(|name| run.missing_rule(name).is_some());
+    names.retain(|name| run.simulation().missing_rule(name).is_some());
     names.sort_unstable();
     names.dedup();
     names.into_iter().map(str::to_owned).collect()

@@ -118,8 +118,8 @@ fn an_invariant_with_nothing_to_check_is_not_listed() {
             let said = lightcone(&["scenario", protocol, "--set", setting]);
             let scenario = serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{}", said.err));
             let session = (lightcone_protocols::find(protocol).unwrap().start)(scenario).unwrap();
-            assert!(session.declared_monitors().contains(&invariant), "{protocol}: {setting}");
-            session.monitors().contains(&invariant)
+            assert!(session.simulation().declared_monitors().contains(&invariant), "{protocol}: {setting}");
+            session.simulation().monitors().contains(&invariant)
         };
         assert_eq!([idle, checked].map(is_listed), [false, true], "{protocol}");
     }

@@ -34,7 +34,7 @@ pub fn hue(epoch: u64) -> u8 {
 pub fn ordinal(session: &dyn Session, epoch: Option<u64>) -> Option<u64> {
     const STATUSES: usize = 64;
     let trace = session.trace();
-    if !Ink::of_run(trace).has(Ink::RIVALS) || epoch? == 0 || session.epoch_name(epoch?) == epoch?.to_string()
+    if !Ink::of_run(trace).has(Ink::RIVALS) || epoch? == 0 || session.simulation().epoch_name(epoch?) == epoch?.to_string()
     {
         return epoch;
     }

@@ -74,7 +74,7 @@ impl Thread {
             episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)).collect();
         // A message that the outcome's event sends is strong if it is a refusal, or if it changes its receiver's role,
         // as the decision of 2PC does.
-        let refuses = |id| session.message(id).is_some_and(|it| session.legend().is_refusal(&it.label));
+        let refuses = |id| session.message(id).is_some_and(|it| session.simulation().legend().is_refusal(&it.label));
         strong.extend(sent(trace, episode.event()).take(MESSAGES).filter(|&id| {
             episode.rank() != Rank::Setup
                 && (refuses(id) || handler(trace, id, NEVER).is_some_and(|event| changes_role(trace, event)))

@@ -85,7 +85,7 @@ impl CriticalPath {
 
 /// The critical path of the tracing span or answered client call at `event`. `None` if there is neither.
 pub fn critical_path(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
-    match session.lasted(event) {
+    match session.spans().lasted(event) {
         Some(lasted) => of_span(session, event, lasted),
         None => of_call(session, event),
     }
@@ -93,11 +93,11 @@ pub fn critical_path(session: &dyn Session, event: EventId) -> Option<CriticalPa
 
 /// The request to which an event belongs: the span at the root of its trace, or the client's call that was under way.
 pub fn request_of(session: &dyn Session, event: EventId) -> Option<EventId> {
-    if session.lasted(event).is_some() {
+    if session.spans().lasted(event).is_some() {
         // Bound the loop, since a corrupt trace may contain a cycle.
         let mut root = event;
         for _ in 0..session.trace().order().len() {
-            match session.span(root).and_then(|span| span.parent) {
+            match session.spans().span(root).and_then(|span| span.parent) {
                 Some(parent) if parent != event => root = parent,
                 _ => break,
             }
@@ -112,7 +112,7 @@ pub fn request_of(session: &dyn Session, event: EventId) -> Option<EventId> {
 pub fn requests(session: &dyn Session) -> Vec<(EventId, Ns)> {
     let trace = session.trace();
     let request = |&id: &EventId| {
-        if let Some(span) = session.span(id) {
+        if let Some(span) = session.spans().span(id) {
             return span.lasted.filter(|_| span.parent.is_none()).map(|lasted| (id, lasted));
         }
         let call = call_at(session, id).filter(|call| call.invoked == id.index)?;
@@ -151,11 +151,11 @@ impl OpenSpan {
     fn new(session: &dyn Session, event: EventId, (from, to): (Ns, Ns)) -> OpenSpan {
         let within = |part: EventId| {
             let begin = session.trace().event(part)?.at();
-            let end = begin + session.lasted(part)?;
+            let end = begin + session.spans().lasted(part)?;
             let (begin, end) = (begin.max(from), end.min(to));
             (begin < end).then_some((end, begin, part))
         };
-        let mut parts: Vec<_> = session.parts(event).into_iter().filter_map(within).collect();
+        let mut parts: Vec<_> = session.spans().parts(event).into_iter().filter_map(within).collect();
         parts.sort_unstable();
         OpenSpan { event, from, until: to, parts }
     }
@@ -263,7 +263,7 @@ impl Chain<'_> {
                 self.add(cause, None, begun, || "works".to_owned());
             }
             Cause::Timer(seq) => self.add(id, None, begun, || {
-                let timer = session.timer(TimerId { node: id.node, seq }).unwrap_or_default();
+                let timer = session.simulation().timer(TimerId { node: id.node, seq }).unwrap_or_default();
                 format!("waits for its timer: {timer}")
             }),
             Cause::Write(_) => self.add(id, None, begun, || "writes to its disk".to_owned()),

@@ -293,7 +293,7 @@ fn text_of(session: &dyn Session, id: EventId) -> Cow<'_, str> {
 /// A span's outcome, such as ` (failed, 503)`, or empty if the log has none. Status codes are kept even with
 /// `Texts::WithoutNumbers`.
 fn outcome(session: &dyn Session, id: EventId, texts: Texts) -> String {
-    let Some(span) = session.span(id) else { return String::new() };
+    let Some(span) = session.spans().span(id) else { return String::new() };
     let statuses = span.attributes.lines().filter_map(|line| match line.split_once('=')? {
         ("status", message) if texts == Texts::WithoutNumbers => Some(without_numbers(message)),
         (key, value) => (key == "status" || key.ends_with("status_code")).then(|| value.to_owned()),

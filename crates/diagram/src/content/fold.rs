@@ -113,7 +113,7 @@ pub(crate) fn fold(
         folds.messages.push(summaries(session, view, &folds.inked, node, lane, known.unwrap_or_default()));
         folds.single.extend(forged_messages(session, view, node, lane));
     }
-    let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.lasted(id)?, 0));
+    let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.spans().lasted(id)?, 0));
     folds.ends = trace.order().iter().filter_map(end).collect();
     folds.quiet = trace.lanes().map(|(_, lane)| vec![false; lane.events.len()]).collect();
     if view.fold_routine {
@@ -213,7 +213,7 @@ fn forged_messages(
 ) -> Vec<(MsgId, MessageSummary)> {
     let forms = lane.copies.keys().map(|&(seq, copy)| MsgId { node, seq, copy });
     forms
-        .filter(|&id| session.is_forged(id))
+        .filter(|&id| session.simulation().is_forged(id))
         .filter_map(|id| Some((id, summary_of(session, view, id)?)))
         .collect()
 }

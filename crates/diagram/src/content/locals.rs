@@ -46,7 +46,7 @@ pub(crate) fn bunches(
             && !speaks
             && pinned.binary_search(&id).is_err()
             && !ops.contains(&index)
-            && session.lasted(id).is_none()
+            && session.spans().lasted(id).is_none()
             && !is_error(session, id);
         match &mut open {
             Some(bunch) if folds => bunch.last = index,

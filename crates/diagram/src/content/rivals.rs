@@ -64,7 +64,7 @@ pub(crate) fn rival_hue(session: &dyn Session, event: EventId) -> Option<u8> {
 
     let answer = session.message(sent(trace, vote).next()?)?;
     let is_over = end_of_support(trace, vote).is_some_and(|end| end.index <= event.index);
-    (!is_over && !session.legend().is_refusal(&answer.label)).then_some(hue)
+    (!is_over && !session.simulation().legend().is_refusal(&answer.label)).then_some(hue)
 }
 
 /// The first event after a vote at which its node hears a leader of that epoch, or changes its status.

@@ -38,8 +38,8 @@ struct Sum {
 fn totals(session: &dyn Session) -> Totals {
     let mut totals = Totals::new();
     for &id in session.trace().order() {
-        let (Some(words), Some(lasted)) = (session.words(id), session.lasted(id)) else { continue };
-        let parts: u64 = session.parts(id).iter().filter_map(|&part| Some(session.lasted(part)?.0)).sum();
+        let (Some(words), Some(lasted)) = (session.words(id), session.spans().lasted(id)) else { continue };
+        let parts: u64 = session.spans().parts(id).iter().filter_map(|&part| Some(session.spans().lasted(part)?.0)).sum();
         let sum = totals.entry((name_of(session.scenario(), id.node), without_numbers(words))).or_default();
         if sum.times == 0 {
             sum.what = words.to_owned();

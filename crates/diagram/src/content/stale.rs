@@ -16,7 +16,7 @@ pub(crate) struct Stale {
 
 /// Whether the status's epoch can be compared with others. An unnamed epoch only selects a colour.
 pub(crate) fn has_ordered_epoch(session: &dyn Session, status: &Status) -> bool {
-    status.epoch.is_some_and(|epoch| !session.epoch_name(epoch).is_empty())
+    status.epoch.is_some_and(|epoch| !session.simulation().epoch_name(epoch).is_empty())
 }
 
 /// Finds the leaders that stay in their role while another node has the same role in a later epoch.

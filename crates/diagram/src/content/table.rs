@@ -53,7 +53,7 @@ impl Filter {
 
 /// Whether an event of a log is an error. A tracing span is judged by its status, and any other event by its text.
 pub fn is_error(session: &dyn Session, id: EventId) -> bool {
-    let span = session.span(id).unwrap_or_default();
+    let span = session.spans().span(id).unwrap_or_default();
     span.failed
         || span.lasted.is_none()
             && !session.trace().is_sketch()
@@ -70,7 +70,7 @@ pub fn events(session: &dyn Session, filter: &Filter, until: Key, known_until: K
     let text = filter.text.trim().to_ascii_lowercase();
     let is_match = |id: &EventId| {
         filter.takes(trace, *id)
-            && (text.is_empty() || sentence(session, *id, known_until).to_ascii_lowercase().contains(&text))
+            && (text.is_empty() || words::sentence(session, *id, known_until).to_ascii_lowercase().contains(&text))
     };
     trace.order()[..trace.count_until(until)].iter().copied().filter(is_match).collect()
 }

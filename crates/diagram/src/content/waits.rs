@@ -39,7 +39,7 @@ fn deciding_wait(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
     let end = episode.timeout(session)?;
     let Cause::Timer(seq) = trace.event(end)?.cause else { return None };
     let id = TimerId { node: end.node, seq };
-    let is_timeout = session.awaited(id).is_some();
+    let is_timeout = session.simulation().awaited(id).is_some();
 
     let is_timed = |picture: &Picture| matches!(picture.form, Form::Span(_) | Form::Countdown(_));
     let ends_duration = || {
@@ -58,7 +58,7 @@ fn deciding_wait(session: &dyn Session, episode: Episode<'_>) -> Option<Wait> {
     let length = brief(Ns(timer
         .deadline
         .saturating_sub(trace.lane(end.node)?.clock.monotonic(key_of(trace, set).at))));
-    let name = session.timer(id)?;
+    let name = session.simulation().timer(id)?;
     let awaited = awaited(session, set).filter(|_| is_timeout).map(|peer| name_of(session.scenario(), peer));
 
     let name = awaited.map_or(name, |peer| format!("waits for {peer}"));
@@ -84,7 +84,7 @@ fn beaten_timer(session: &dyn Session, wait: &Wait) -> Option<Wait> {
     let peer = awaited(session, wait.set)?;
     let now = key_of(trace, wait.end);
     session.pending(now).into_iter().find_map(|pending| match pending.what {
-        PendingItem::Timer(id) if id.node == peer && session.awaited(id).is_none() => {
+        PendingItem::Timer(id) if id.node == peer && session.simulation().awaited(id).is_none() => {
             let timer = trace.timer(id).filter(|it| {
                 key_of(trace, EventId { node: peer, index: it.event }) < key_of(trace, wait.set)
             })?;
@@ -108,7 +108,7 @@ fn beaten_countdown(session: &dyn Session, &Wait { set, end, .. }: &Wait) -> Opt
     let now = key_of(trace, end);
     let node = trace.received_at(set).next()?.node;
     let reading = trace.lane(node)?.clock.read(now.at, now.rank);
-    let (picture, left) = session.pictures(node, now).into_iter().find_map(|picture| {
+    let (picture, left) = session.simulation().pictures(node, now).into_iter().find_map(|picture| {
         let left = match picture.form {
             Form::Countdown(Deadline::Monotonic(end, _)) => end.since(reading.monotonic),
             Form::Countdown(Deadline::Wall(end, _)) => Ns(end.saturating_sub(reading.wall).max(0) as u64),
@@ -119,7 +119,7 @@ fn beaten_countdown(session: &dyn Session, &Wait { set, end, .. }: &Wait) -> Opt
 
     let past =
         (1..=trace.node_count_until(node, now)).rev().take(SEARCHED).map(|index| EventId { node, index });
-    let has_it = |at: Key| session.pictures(node, at).iter().any(|it| it.form == picture.form);
+    let has_it = |at: Key| session.simulation().pictures(node, at).iter().any(|it| it.form == picture.form);
     Some(still_running(picture.name, left, past.take_while(|&id| has_it(key_of(trace, id))).last()?, end))
 }
 

@@ -33,7 +33,7 @@ impl Layout {
     /// The annotations that touch `window`.
     pub(crate) fn annotations(&self, session: &dyn Session, window: (f64, f64)) -> Vec<PlacedAnnotation> {
         let (mut placed, _) = self.frames(session);
-        for annotation in session.annotations() {
+        for annotation in session.sketch().annotations() {
             match annotation {
                 Annotation::Span { node, from, to, .. } => placed.extend(self.lane_span(*node, (*from, *to))),
                 Annotation::Clock { node, .. } => placed.extend(self.clock_ticks(*node, window)),
@@ -46,7 +46,7 @@ impl Layout {
 
     /// Returns the frames, and the room that their names need before the first lane.
     pub(crate) fn frames(&self, session: &dyn Session) -> (Vec<PlacedAnnotation>, f64) {
-        let frames = session.annotations().iter().filter_map(|annotation| match annotation {
+        let frames = session.sketch().annotations().iter().filter_map(|annotation| match annotation {
             Annotation::Frame { kind, from, to, label } if label.is_empty() => {
                 Some((*from, *to, kind.clone()))
             }

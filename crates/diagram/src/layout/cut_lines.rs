@@ -19,7 +19,7 @@ pub(crate) struct PlacedCut<'a> {
 impl Layout {
     pub(crate) fn cut_lines<'a>(&self, session: &'a dyn Session) -> Vec<PlacedCut<'a>> {
         session
-            .cut_lines()
+            .sketch().cut_lines()
             .iter()
             .enumerate()
             .filter_map(|(number, cut)| self.cut_line(number, cut))

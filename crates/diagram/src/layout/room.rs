@@ -208,7 +208,7 @@ pub(crate) fn claim(
         };
         claims.push(Slot::claim(at, text.length(lanes, view) * (view.stretch / SQUEEZE).min(1.0)));
     }
-    for annotation in session.annotations() {
+    for annotation in session.sketch().annotations() {
         claims.extend(claim_of_frame(annotation, view, &claims));
     }
 
@@ -236,7 +236,7 @@ pub(crate) fn last_word(session: &dyn Session, view: &View, x_of: &dyn Fn(Instan
                 .max(instant(trace, node, op.invoked).map_or(0.0, x_of) + bar_length(session, op.id, view));
         }
     }
-    for cut in session.cut_lines().iter().filter(|_| view.flow == Flow::LeftToRight) {
+    for cut in session.sketch().cut_lines().iter().filter(|_| view.flow == Flow::LeftToRight) {
         let last = cut.times.iter().max().map_or(0.0, |&time| x_of((time, 0)));
         end = end.max(last + width(&format!("{}: inconsistent", cut.label), view.text_px * BOLD));
     }

@@ -65,7 +65,7 @@ pub(crate) fn strips(
         let mut last_in_row = vec![None; rows.ends.len()];
         for (event, index) in line.events.iter().zip(1..) {
             let id = EventId { node, index };
-            let (Some(span), Some(from)) = (session.span(id), event_layout.event(lane, index)) else {
+            let (Some(span), Some(from)) = (session.spans().span(id), event_layout.event(lane, index)) else {
                 continue;
             };
             let (Some(lasted), Some(row)) = (span.lasted, rows.places[index as usize - 1]) else { continue };
@@ -110,7 +110,7 @@ impl Rows {
     fn place(&mut self, session: &dyn Session, id: EventId, line: &Lane, most: usize) {
         // With millisecond timestamps a child may sort before its parent, so place the ancestors first.
         let mut chain = vec![id];
-        while let Some(outer) = chain.last().and_then(|&last| session.span(last)?.parent) {
+        while let Some(outer) = chain.last().and_then(|&last| session.spans().span(last)?.parent) {
             // The parent may be missing if the run is not fully computed yet.
             let is_open = outer.node == id.node && self.places.get(outer.index as usize - 1) == Some(&None);
             if !is_open || chain.contains(&outer) {
@@ -120,7 +120,7 @@ impl Rows {
         }
         for id in chain.into_iter().rev() {
             let place = id.index as usize - 1;
-            let Some(span) = session.span(id).filter(|_| self.places[place].is_none()) else { continue };
+            let Some(span) = session.spans().span(id).filter(|_| self.places[place].is_none()) else { continue };
             let Some(lasted) = span.lasted else { continue };
             let outer = span.parent.filter(|outer| outer.node == id.node);
             let outer = outer.and_then(|outer| *self.places.get(outer.index as usize - 1)?);

@@ -249,7 +249,7 @@ fn classes(moment: &Moment<'_>, arrow: &Arrow) -> String {
 }
 
 fn classes_with_fate(moment: &Moment<'_>, arrow: &Arrow, fate: &str) -> String {
-    let dashed = if moment.session.is_dashed(arrow.id) { " dashed" } else { "" };
+    let dashed = if moment.session.sketch().is_dashed(arrow.id) { " dashed" } else { "" };
     let copy = if arrow.id.is_copy() { " copy" } else { "" };
     let routine = if arrow.routine { " routine" } else { "" };
     let by_hand = if arrow.by_hand { " by-hand" } else { "" };
@@ -261,7 +261,7 @@ fn classes_with_fate(moment: &Moment<'_>, arrow: &Arrow, fate: &str) -> String {
 /// The CSS class `refusal` if the protocol's legend counts this label of a message or role as a refusal. Otherwise
 /// empty.
 pub(crate) fn refusal(moment: &Moment<'_>, label: &str) -> &'static str {
-    if moment.session.legend().is_refusal(label) { " refusal" } else { "" }
+    if moment.session.simulation().legend().is_refusal(label) { " refusal" } else { "" }
 }
 
 fn name_of_fate(arrow: &Arrow) -> &'static str {
@@ -272,7 +272,7 @@ fn title(moment: &Moment<'_>, arrow: &Arrow, content: Option<&MsgView>) -> Strin
     let nodes = moment.trace.nodes();
     let what = content.map_or("", |content| content.label.as_str());
     let reason = content
-        .filter(|_| moment.session.legend().is_refusal(what))
+        .filter(|_| moment.session.simulation().legend().is_refusal(what))
         .and_then(|_| lightcone_sim::words::refusal(moment.session, arrow.id));
     let sentence = reason.as_deref().or(content.map(|content| content.sentence.as_str())).unwrap_or_default();
     let sent = arrow.sent.0;

@@ -229,7 +229,7 @@ impl Panel<'_> {
     fn events(&mut self, dots: &Map<EventId, Place>) {
         let Panel { session, em, .. } = *self;
         let mut all: Vec<(EventId, Place)> = dots.iter().map(|(&id, &dot)| (id, dot)).collect();
-        all.sort_by_cached_key(|&(id, _)| (!session.reads_clock(id), session.trace().sends(id).is_empty()));
+        all.sort_by_cached_key(|&(id, _)| (!session.simulation().reads_clock(id), session.trace().sends(id).is_empty()));
 
         for (id, dot) in all {
             let stamp = timestamp(self.reading(id));

@@ -136,11 +136,11 @@ impl Painter<'_> {
             });
         }
         self.glow();
-        if !moment.session.cut_lines().is_empty() {
+        if !moment.session.sketch().cut_lines().is_empty() {
             self.now("cut-lines", &|pen| cut_lines::draw(pen, layout, moment));
         }
         let window = self.window;
-        if !moment.session.annotations().is_empty() {
+        if !moment.session.sketch().annotations().is_empty() {
             self.now("sketch-annotations", &|pen| cut_lines::annotations(pen, layout, moment, window));
         }
         if is_story {
@@ -267,7 +267,7 @@ impl Painter<'_> {
             pen.shapes.retain(|shape| shape.words().is_none_or(|words| !Area::of(&words).overlaps(&pill)));
 
             // A sketch without times has an axis only for editing.
-            for shape in pen.shapes.iter_mut().filter(|_| !moment.session.has_own_times()) {
+            for shape in pen.shapes.iter_mut().filter(|_| !moment.session.sketch().has_own_times()) {
                 shape.for_author().title = None;
             }
         });

@@ -124,14 +124,14 @@ impl<'a> Rows<'a> {
             place += 1;
             rows.add(session, event, parent);
             if next.len() < MAX_DRAWN_SPANS {
-                next.extend(session.parts(event).into_iter().map(|part| (part, Some(event))));
+                next.extend(session.spans().parts(event).into_iter().map(|part| (part, Some(event))));
             }
         }
         rows
     }
 
     fn add(&mut self, session: &dyn Session, event: EventId, parent: Option<EventId>) {
-        let (Some(record), Some(lasted)) = (session.trace().event(event), session.lasted(event)) else {
+        let (Some(record), Some(lasted)) = (session.trace().event(event), session.spans().lasted(event)) else {
             return;
         };
         let (from, to) = (record.at(), record.at() + lasted);
@@ -170,7 +170,7 @@ impl<'a> Rows<'a> {
             let (from, to) = (self.x(bar.from), self.x(bar.to).max(self.x(bar.from) + 1.0));
             let words = session.words(bar.event).unwrap_or_default();
             let title = format!("{words}: {}", bar.to.since(bar.from));
-            let failed = session.span(bar.event).is_some_and(|span| span.failed);
+            let failed = session.spans().span(bar.event).is_some_and(|span| span.failed);
             pen.rect(format!("span {}", bar.event), "request-span", at(from, near), at(to, far), 0.0)
                 .hue(Some(self.hue(bar.event.node)))
                 .target(Target::Event(bar.event))

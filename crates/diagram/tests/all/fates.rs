@@ -240,7 +240,7 @@ fn a_forged_message_starts_where_the_genuine_one_was_altered() {
         ],
     });
     let session = run(serde_json::from_value(scenario).expect("a scenario"));
-    let forged = session.trace().messages().map(|(id, _)| id).find(|&id| session.is_forged(id));
+    let forged = session.trace().messages().map(|(id, _)| id).find(|&id| session.simulation().is_forged(id));
 
     let scene = scene(&*session, &View::default(), Ns::ms(200));
     let ends = |id: MsgId| {

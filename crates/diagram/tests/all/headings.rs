@@ -239,7 +239,7 @@ fn a_program_declares_outcomes_without_changing_its_run() {
 #[test]
 fn a_program_reads_the_clock_only_where_it_calls_now() {
     let session = run(saving(COPIES));
-    let readers = session.trace().order().iter().filter(|&&event| session.reads_clock(event));
+    let readers = session.trace().order().iter().filter(|&&event| session.simulation().reads_clock(event));
     assert_eq!(readers.map(ToString::to_string).collect::<Vec<_>>(), ["A:2"]);
 }
 

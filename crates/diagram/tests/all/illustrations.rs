@@ -26,7 +26,7 @@ fn every_illustration_keeps_its_text_in_its_room_from_the_start_on() {
         "services sharding dynamo immutable plumtree multi_paxos windows itc restore kafka bank raft";
     for protocol in protocols.split(' ') {
         let run = run(protocol, Ns::s(2), |_| {});
-        let name = run.illustration_kind().unwrap_or(Kind::Cut).name();
+        let name = run.simulation().illustration_kind().unwrap_or(Kind::Cut).name();
         for now in [Key::START, Key::end_of(Ns::ms(500)), Key::end_of(Ns::s(2))] {
             for room in [(850.0, 600.0), (390.0, 300.0)] {
                 let scene = illustrate(&*run, name, &View::default(), now, room).expect(protocol);

@@ -34,7 +34,7 @@ fn a_call_in_a_queue_has_only_its_own_messages() {
     let session = run(queue(5));
     let marks = find(&*session, &focus("call c1/w3", None)).unwrap();
     let calls: Vec<String> =
-        marks.messages.iter().map(|&id| session.call_of(id).unwrap().to_string()).collect();
+        marks.messages.iter().map(|&id| session.simulation().call_of(id).unwrap().to_string()).collect();
     assert_eq!(calls, ["c1/w3", "c1/w3"]);
     let missing = find(&*session, &focus("call c1/w9", None)).unwrap_err();
     assert!(missing.reason.contains("`call c1/w1`"), "{missing}");

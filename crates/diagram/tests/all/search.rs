@@ -1,6 +1,7 @@
 use crate::common::{raft, run, troubled};
 use lightcone_diagram::search::{Index, Query};
-use lightcone_diagram::table::{SORTS, sentence};
+use lightcone_diagram::table::SORTS;
+use lightcone_sim::words::sentence;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;

@@ -347,7 +347,7 @@ fn a_live_view_labels_the_last_message_once_at_every_step() {
 fn paxos_explains_all_of_its_state() {
     let session = usual("paxos");
     for name in state_names(&*session).all() {
-        assert!(session.legend().sentence(name).is_some(), "{name}");
+        assert!(session.simulation().legend().sentence(name).is_some(), "{name}");
     }
 }
 
@@ -355,9 +355,9 @@ fn paxos_explains_all_of_its_state() {
 fn multi_paxos_and_three_phase_commit_explain_their_state_and_refusals() {
     for (protocol, refusal) in [("multi_paxos", "no"), ("3pc", "abort")] {
         let session = usual(protocol);
-        assert!(session.legend().is_refusal(refusal), "{protocol}");
+        assert!(session.simulation().legend().is_refusal(refusal), "{protocol}");
         for name in state_names(&*session).all() {
-            assert!(session.legend().sentence(name).is_some(), "{protocol}: {name}");
+            assert!(session.simulation().legend().sentence(name).is_some(), "{protocol}: {name}");
         }
     }
 }

@@ -182,8 +182,8 @@ fn a_count_is_never_folded() {
     for session in [divided(1, 5), divided(2, 11), usual("paxos", 1), usual("paxos", 2), usual("raft", 3)] {
         for tail in tails(&*session, &["auto"], &mut random) {
             for node in tail.servers() {
-                let pictures = session.pictures(node, tail.now);
-                let legend = session.legend();
+                let pictures = session.simulation().pictures(node, tail.now);
+                let legend = session.simulation().legend();
                 let latest =
                     legend.shown().filter_map(|name| pictures.iter().find(|it| it.name == name)).last();
                 let Some((name, &Form::Count { have, of, .. })) = latest.map(|it| (it.name, &it.form)) else {
@@ -224,7 +224,7 @@ fn sweep_every_picture_is_drawn_or_named_and_a_folded_set_keeps_what_differs() {
             continue;
         }
         for tail in tails(&*session, &names, &mut random).iter().step_by(3) {
-            let own = |node| session.pictures(node, tail.now).into_iter().map(move |picture| (node, picture));
+            let own = |node| session.simulation().pictures(node, tail.now).into_iter().map(move |picture| (node, picture));
             let all: Vec<_> = tail.servers().into_iter().flat_map(own).collect();
             for (node, picture) in all.iter().filter(|it| names.contains(&it.1.name)) {
                 let what = format!("{} at {}: {node}, {}", entry.name, tail.now.at, picture.name);

@@ -1,5 +1,6 @@
 use crate::common::{raft, run, troubled};
-use lightcone_diagram::table::{Filter, SORTS, events, sentence, sort_of, title};
+use lightcone_diagram::table::{Filter, SORTS, events, sort_of};
+use lightcone_sim::words::{sentence, title};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency};

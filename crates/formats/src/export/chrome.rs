@@ -63,7 +63,7 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
         let next = start(EventId { index: id.index + 1, ..id }).unwrap_or(u64::MAX);
         // Perfetto drops a slice that overlaps the one before it, even by a rounding error.
         let short = (next - at).saturating_sub(SLICE_SPACING_NS / 2).min(MAX_INSTANT_SLICE_NS);
-        let (tid, lasted) = (thread(id.node), session.lasted(id).map(|lasted| lasted.0));
+        let (tid, lasted) = (thread(id.node), session.spans().lasted(id).map(|lasted| lasted.0));
         let (length, is_whole) = nest(&mut open[tid - 1], at, lasted, short);
         let slice = slice(session, (id, event), tid, (at, length));
         if let Some(lasted) = lasted.filter(|_| !is_whole) {
@@ -122,7 +122,7 @@ fn slice(
     (at, length): (u64, u64),
 ) -> Value {
     let mut args = json!({"id": id});
-    if let Some(span) = session.span(id) {
+    if let Some(span) = session.spans().span(id) {
         spans::object(spans::pairs(&span)).into_iter().for_each(|(key, value)| args[key] = value);
         span.lasted.into_iter().for_each(|lasted| args["duration_ns"] = json!(lasted));
         if span.failed {

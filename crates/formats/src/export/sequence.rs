@@ -65,7 +65,7 @@ fn notes(session: &dyn Session) -> Vec<(Ns, Row)> {
             add(session.trace().event(*event).map_or(entry.at, |event| event.at()), event.node, text);
         }
     }
-    for annotation in session.annotations() {
+    for annotation in session.sketch().annotations() {
         let (over, from, to, text) = match annotation {
             Annotation::Frame { kind, from, to, label } => {
                 (NodeId::server(0), from, to, format!("{kind} {label}"))

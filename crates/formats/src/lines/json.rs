@@ -106,7 +106,7 @@ fn event(session: &dyn Session, id: EventId, record: &EventRecord) -> Event {
         timer,
         sends: Sends(id.node, trace.sends(id)),
         label: super::label(session, id, record),
-        span: session.span(id).map(|span| {
+        span: session.spans().span(id).map(|span| {
             Box::new(Span {
                 service: session
                     .scenario()

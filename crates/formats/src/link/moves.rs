@@ -15,7 +15,7 @@ pub fn from_moves(text: &str, registry: &[ProtocolEntry]) -> Result<Document, Ba
 
 /// Like [`from_moves`], for a text that has been compiled.
 pub fn of_moves(scenario: Scenario, registry: &[ProtocolEntry]) -> Result<Document, BadLink> {
-    let settings = entry_of(&scenario, registry)?.opens_with().iter();
+    let settings = entry_of(&scenario, registry)?.info.opens_with.iter();
 
     let mut document = Document::from(scenario);
     // The timed run of an example opens in the view that suits it.

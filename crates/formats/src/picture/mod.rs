@@ -258,7 +258,7 @@ impl PictureLayout {
             extras.view.as_ref().and_then(|(name, room)| views::scene(session, name, view, now, *room));
         let part = other.as_ref().map_or(self.part, |scene| (0.0, scene.width));
         let mut scene = other.unwrap_or_else(|| self.diagram(session, now));
-        let hides_playhead = extras.hides_playhead || !session.has_own_times() && now >= self.ends.1;
+        let hides_playhead = extras.hides_playhead || !session.sketch().has_own_times() && now >= self.ends.1;
         scene.layers.retain(|layer| !hides_playhead || !layer.is(LayerKind::Now));
 
         let answer = screen::answer(session, extras.question, now);

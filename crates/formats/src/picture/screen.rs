@@ -179,7 +179,7 @@ impl Screen {
             ("story", flag(is_story)),
             ("states", flag(is_story && self.shows_states)),
             (STORY_STAMPS, flag(is_story && view.stamps != Stamps::None)),
-            ("rule", flag(self.shows_rule && session.pseudocode().is_some())),
+            ("rule", flag(self.shows_rule && session.simulation().pseudocode().is_some())),
             ("board", flag(self.shows_board)),
             ("headings", (!self.shows_headings).then_some(false.into())),
             ("sign", (!self.shows_sign).then_some(false.into())),
@@ -229,7 +229,7 @@ impl Screen {
         let is_down = is_diagram && (picture.view.flow == Flow::TopToBottom || picture.size == Size::Column);
         let is_large = picture.size == Size::Slide || picture.view.text_px >= slides::MIN_TEXT_PX;
         let length = if is_large && !is_down { SLIDE_RULE_PX } else { RULE_PX };
-        let rule_px = (self.shows_rule && session.pseudocode().is_some()).then_some(length);
+        let rule_px = (self.shows_rule && session.simulation().pseudocode().is_some()).then_some(length);
         let rule = rule_px.map_or((0.0, 0.0), |px| if is_down { (0.0, px) } else { (px, 0.0) });
         let end = picture.view.focus.as_ref().and_then(|focus| focus.to).unwrap_or(session.trace().reached());
         let answer = answer(session, self.question, self.asked_at.unwrap_or(Key::end_of(end)));

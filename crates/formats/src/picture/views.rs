@@ -6,7 +6,7 @@ use lightcone_diagram::palette::hue;
 use lightcone_diagram::text::{bold_width, width};
 use lightcone_diagram::{
     Anchor, Class, Flow, Frame, Geometry, Layer, LogEntry, LogRow, Notices, Scene, Shape, Sheet, Theme, View,
-    cluster, has_logs, illustrate, lane_order, logs, longest_log, table,
+    cluster, has_logs, illustrate, lane_order, logs, longest_log,
 };
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -121,7 +121,7 @@ fn log_scene(
         let mut rows = logs(session, &servers, now, (longest.saturating_sub(count), count));
         let filler = filler(&rows);
         for LogEntry { item, .. } in rows.iter_mut().flat_map(|row| &mut row.entries) {
-            let Some(epoch) = item.epoch.map(|epoch| session.epoch_name(epoch)) else { continue };
+            let Some(epoch) = item.epoch.map(|epoch| session.simulation().epoch_name(epoch)) else { continue };
             if Some(&item.text) == filler.as_ref() {
                 item.text = epoch;
             } else if lines == 1 {
@@ -174,7 +174,7 @@ fn log_scene(
         desc += &format!(" {name}: {} entries, {progress}.", row.length);
         for entry in &row.entries {
             let epoch =
-                entry.item.epoch.filter(|_| lines > 1).map(|epoch| (session.epoch_name(epoch), small));
+                entry.item.epoch.filter(|_| lines > 1).map(|epoch| (session.simulation().epoch_name(epoch), small));
             let epoch = epoch.filter(|(name, _)| *name != entry.item.text);
             log_entry(&mut pen, entry, [x(entry.item.index) + 3.0, top, cell - 6.0, high], size, epoch);
         }

@@ -55,7 +55,7 @@ fn arrows(trace: &ExternalTrace) -> Vec<String> {
 fn details(trace: &ExternalTrace, label: &str) -> (Option<u64>, bool, String) {
     let run = run(trace);
     let event = run.trace().order().iter().find(|&&event| run.words(event) == Some(label)).expect(label);
-    let span = run.span(*event);
+    let span = run.spans().span(*event);
     span.map_or_else(Default::default, |span| {
         let attributes: Vec<&str> =
             span.attributes.lines().filter(|line| !line.starts_with("span_id=")).collect();

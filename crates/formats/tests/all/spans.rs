@@ -80,7 +80,7 @@ fn a_span_has_its_length_in_the_run_its_text_and_the_diagram() {
     let mut run = (ENTRY.start)(scenario).expect("a run");
     run.run_until(until, u64::MAX);
     let web = NodeId::server(0);
-    assert_eq!(run.lasted(EventId { node: web, index: 2 }), Some(Ns::us(50)));
+    assert_eq!(run.spans().lasted(EventId { node: web, index: 2 }), Some(Ns::us(50)));
     let told = run.explain(EventId { node: web, index: 1 }).expect("an event");
     assert_eq!(told.notes, ["It took 300 µs."]);
 
@@ -152,11 +152,11 @@ fn each_notation_tells_what_a_span_is_part_of_whether_it_failed_and_its_attribut
             events.find(|&event| run.words(event) == Some(words)).expect(words)
         };
         let (buy, write) = (find("buy"), find("write"));
-        let span = run.span(write).expect("it is a span");
+        let span = run.spans().span(write).expect("it is a span");
         assert_eq!((span.parent, span.failed, span.lasted), (Some(buy), true, Some(Ns::us(200))), "{name}");
         assert!(span.attributes.lines().any(|line| line == "row=7"), "{name}: {}", span.attributes);
-        assert_eq!(run.parts(buy), [write], "{name}");
-        assert!(!run.span(buy).expect("it is a span").failed, "{name}");
+        assert_eq!(run.spans().parts(buy), [write], "{name}");
+        assert!(!run.spans().span(buy).expect("it is a span").failed, "{name}");
     }
 }
 
@@ -175,6 +175,6 @@ fn a_slice_is_part_of_the_one_around_it_and_of_the_one_that_waits_for_its_flow()
     run.run_until(until, u64::MAX);
     let [main, other] = [0, 1].map(NodeId::server);
     let frame = EventId { node: main, index: 1 };
-    assert_eq!(run.parts(frame), [EventId { node: main, index: 2 }, EventId { node: other, index: 1 }]);
-    assert_eq!(run.span(EventId { node: main, index: 2 }).expect("a slice").attributes, "nodes=12");
+    assert_eq!(run.spans().parts(frame), [EventId { node: main, index: 2 }, EventId { node: other, index: 1 }]);
+    assert_eq!(run.spans().span(EventId { node: main, index: 2 }).expect("a slice").attributes, "nodes=12");
 }

@@ -295,7 +295,7 @@ impl<'a> Aim<'a> {
             // Pick uniformly among the field names.
             let mut facts = BTreeMap::new();
             for receipts in self.moments.receipts.values().cycle().take(3 * self.moments.receipts.len()) {
-                facts.extend(self.parent.session.facts(received(self.trace(), self.dice.pick(receipts)?.1)?));
+                facts.extend(self.parent.session.simulation().facts(received(self.trace(), self.dice.pick(receipts)?.1)?));
             }
             let (&name, &truth) = facts.iter().nth(self.dice.place(facts.len()))?;
             let lie = self.dice.one_of([0, 0, 1, truth.saturating_sub(1), truth.saturating_add(1), truth]);

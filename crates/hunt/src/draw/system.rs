@@ -102,7 +102,7 @@ fn draw_configuration(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promise
     }
     check_given(&hunt.entry, &scenario).ok()?;
     let promises =
-        (hunt.entry.start)(Scenario { script: Vec::new(), ..scenario.clone() }).ok()?.promises()?;
+        (hunt.entry.start)(Scenario { script: Vec::new(), ..scenario.clone() }).ok()?.simulation().promises()?;
     Some((scenario, promises))
 }
 

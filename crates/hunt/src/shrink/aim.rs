@@ -73,7 +73,7 @@ fn describe(session: &dyn Session, target: Target) -> Option<Description> {
         Target::Message(id) | Target::Copy(id) => {
             Description::Message(trace.message(id.original())?.to, session.message(id.original())?.kind)
         }
-        Target::Timer(id) => Description::Timer(session.timer(id)?),
+        Target::Timer(id) => Description::Timer(session.simulation().timer(id)?),
         Target::Activation(id) => {
             let event = trace.event(id)?;
             let kind = if let Cause::Message(message) = event.cause {

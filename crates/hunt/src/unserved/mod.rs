@@ -50,7 +50,7 @@ pub fn unserved(session: &dyn Session, until: Ns, entry: &ProtocolEntry) -> Opti
     }
     let calls = trace.ops().filter_map(|op| trace.event(EventId { node: op.id.client, index: op.invoked }));
     let first_call = calls.map(|call| call.at()).min().filter(|&at| at <= until)?;
-    let allowed_latency = session.promises()?.latency;
+    let allowed_latency = session.simulation().promises()?.latency;
     let latency = mean_latency(session)?;
     let is_slow = latency > allowed_latency.max((entry.scenario)(None).network.latency.usual());
 

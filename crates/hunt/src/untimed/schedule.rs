@@ -105,7 +105,7 @@ impl Schedule {
     }
 
     pub fn work(&self) -> u64 {
-        self.trace().order().len() as u64 + self.session().effort()
+        self.trace().order().len() as u64 + self.session().simulation().effort()
     }
 
     /// Whether the run is too long for more steps.

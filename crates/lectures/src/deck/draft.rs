@@ -176,7 +176,7 @@ impl IdleLanes {
         let have_state = view.stamps == Stamps::Vector
             || clients
                 .iter()
-                .any(|&client| run.pictures(client, draft.now).iter().any(|it| is_shown(it.name)));
+                .any(|&client| run.simulation().pictures(client, draft.now).iter().any(|it| is_shown(it.name)));
         let are_wanted = have_state || draft.screen.ink.has(Ink::LANES);
         if is_scene && lanes > FEW_LANES && !are_wanted { clients } else { &[] }
     }

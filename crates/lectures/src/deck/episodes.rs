@@ -190,14 +190,14 @@ impl<'a> Pages<'a> {
     fn pending_entries(&self, now: Key) -> Option<&'static str> {
         let view = &self.screen.picture.view;
         let is_chosen =
-            view.state.is_some() && !view.has_auto_state() || !self.run.legend().columns.is_empty();
+            view.state.is_some() && !view.has_auto_state() || !self.run.simulation().legend().columns.is_empty();
         if is_chosen || self.screen.shows_states {
             return None;
         }
 
         self.run.trace().nodes().iter().find_map(|node| {
             self.run.log(node, now, 0, 0)?;
-            let first = self.run.pictures(node, now).into_iter().next()?;
+            let first = self.run.simulation().pictures(node, now).into_iter().next()?;
             let Form::Set(items) = &first.form else { return None };
             items.iter().any(|item| item.standing == Standing::Tentative).then_some(first.name)
         })

@@ -205,7 +205,7 @@ fn is_blank(scene: &Scene) -> bool {
     }
 
     let has_log = |node| run.log(node, scene.playhead, 0, 0).is_some_and(|log| log.length > 0);
-    let pictures: Vec<_> = trace.nodes().iter().flat_map(|node| run.pictures(node, scene.playhead)).collect();
+    let pictures: Vec<_> = trace.nodes().iter().flat_map(|node| run.simulation().pictures(node, scene.playhead)).collect();
     let are_alike = pictures.iter().all(|one| pictures.iter().all(|it| it.name != one.name || it == one));
     are_alike && !trace.nodes().iter().any(has_log)
 }

@@ -84,9 +84,9 @@ fn of_episode(run: &dyn Session, episode: Episode<'_>) -> Vec<Key> {
     let end = episode.end();
 
     let has_moved_on = moment < end && {
-        let before = run.pictures(node, moment);
+        let before = run.simulation().pictures(node, moment);
         let mut counts =
-            run.pictures(node, end).into_iter().filter(|it| matches!(it.form, Form::Count { .. }));
+            run.simulation().pictures(node, end).into_iter().filter(|it| matches!(it.form, Form::Count { .. }));
         counts.any(|count| !before.contains(&count))
             || run.trace().status(node, moment) != run.trace().status(node, end)
     };

@@ -66,7 +66,7 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
     let mut moments: Vec<Key> = trace.plain_beats().into_iter().filter(is_wanted).collect();
     if trace.is_sketch() {
         let shown =
-            steps.iter().filter(|&&now| pace == Pace::Steps || run.has_own_times() || !only_sends(run, now));
+            steps.iter().filter(|&&now| pace == Pace::Steps || run.sketch().has_own_times() || !only_sends(run, now));
         moments = shown.map(|now| Key::end_of(now.at)).collect();
         moments.dedup();
         // Put the last slide at the end of the run, since a sketch's cuts and bars may extend past its last event.
@@ -144,7 +144,7 @@ impl SlideMaker<'_> {
             if let Some(title) = title.filter(|_| run.trace().moves().is_empty()) {
                 title.clone_into(&mut slide.title);
             }
-            slide.footer = if run.has_own_times() {
+            slide.footer = if run.sketch().has_own_times() {
                 format!("{label} · {}", words::describe_moment(run, now))
             } else {
                 label.to_owned()

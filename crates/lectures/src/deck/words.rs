@@ -70,7 +70,7 @@ pub fn event_title(run: &dyn Session, id: EventId) -> String {
 /// The title `A → B: label` for an arrival in a sketch without times, where one slide covers both the send and the
 /// arrival.
 fn whole_message(run: &dyn Session, arrival: EventId) -> Option<String> {
-    let id = run.trace().received_at(arrival).next().filter(|_| !run.has_own_times())?;
+    let id = run.trace().received_at(arrival).next().filter(|_| !run.sketch().has_own_times())?;
     let label = Some(run.message(id)?.label).filter(|label| !label.is_empty() && is_short(label))?;
     let [from, to] = [id.node, arrival.node].map(|node| Names(run).node(node));
     Some(if from == to { format!("{from}: {label}") } else { format!("{from} → {to}: {label}") })

@@ -27,7 +27,7 @@ fn the_stretch_around_the_slowest_request_shows_whom_it_waited_for() {
     run.run_until(recording.until, u64::MAX);
     let lengths = |words: &str| -> Vec<Ns> {
         let has_words = |id: &&EventId| run.words(**id).is_some_and(|its| its.starts_with(words));
-        run.trace().order().iter().filter(has_words).filter_map(|&id| run.lasted(id)).collect()
+        run.trace().order().iter().filter(has_words).filter_map(|&id| run.spans().lasted(id)).collect()
     };
     let took = cause.to.since(cause.from);
     let waited = took.since(Ns::ms(12));

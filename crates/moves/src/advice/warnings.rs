@@ -55,7 +55,7 @@ fn idle_variant(player: &Player<'_>) -> Option<String> {
         let states: Vec<_> = trace
             .nodes()
             .iter()
-            .map(|node| (run.pictures(node, player.now), run.log(node, player.now, 0, 512)))
+            .map(|node| (run.simulation().pictures(node, player.now), run.log(node, player.now, 0, 512)))
             .collect();
         (run.hash(player.now), trace.violations().len(), states)
     };
@@ -117,14 +117,14 @@ fn of_deed(player: &Player<'_>, made: &Made) -> Option<String> {
                 return Some(format!("this changes nothing: {name}'s clock is so already"));
             }
             let steps = steps_since(session, node, start);
-            (drift_ppm.is_none() && !steps.is_empty() && steps.iter().all(|&id| !session.reads_clock(id)))
+            (drift_ppm.is_none() && !steps.is_empty() && steps.iter().all(|&id| !session.simulation().reads_clock(id)))
                 .then(|| {
                     format!("this changes nothing: {name} does not read its wall clock in the moves below")
                 })
         }
         Deed::Fault(Action::Byzantine { node, how: How::Equivocate | How::Lie, .. }) => {
             let sent = || trace.messages().filter(|(id, it)| id.node == node && it.sent >= start.instant());
-            (sent().next().is_some() && sent().all(|(id, _)| !session.is_forged(id))).then(|| {
+            (sent().next().is_some() && sent().all(|(id, _)| !session.simulation().is_forged(id))).then(|| {
                 format!(
                     "this changes nothing: no message of {} has such a number to lie about",
                     language.name(node)

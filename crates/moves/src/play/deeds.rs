@@ -285,7 +285,7 @@ pub(super) fn is_time_out(session: &dyn Session, id: TimerId) -> bool {
                     && call.returned.is_none_or(|end| end > index)
             })
     };
-    session.awaited(id).is_some() || trace.timer(id).is_some_and(|timer| is_set_with_request(timer.event))
+    session.simulation().awaited(id).is_some() || trace.timer(id).is_some_and(|timer| is_set_with_request(timer.event))
 }
 
 /// Soonest first.
@@ -297,7 +297,7 @@ pub(crate) fn timers(session: &dyn Session, node: NodeId, now: Key) -> Vec<Timer
 
 /// A timer's description without punctuation.
 pub(crate) fn timer_words(session: &dyn Session, id: TimerId) -> String {
-    let description = session.timer(id).unwrap_or_default();
+    let description = session.simulation().timer(id).unwrap_or_default();
     let words: Vec<&str> = description
         .split(|c: char| !c.is_alphanumeric() && !"-'".contains(c))
         .filter(|it| !it.is_empty())

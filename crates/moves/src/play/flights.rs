@@ -235,7 +235,7 @@ impl Player<'_> {
     }
 
     fn forgery(&self, message: MsgId, field: String, value: i64) -> Result<Action, String> {
-        let numbers: Vec<&str> = self.session().facts(message).into_iter().map(|(name, _)| name).collect();
+        let numbers: Vec<&str> = self.session().simulation().facts(message).into_iter().map(|(name, _)| name).collect();
         match numbers.iter().find(|name| name.eq_ignore_ascii_case(&field)) {
             Some(&name) => Ok(Action::Rewrite { message, field: name.to_owned(), value }),
             None if numbers.is_empty() => Err("that message has no number that could be forged".to_owned()),

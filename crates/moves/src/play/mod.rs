@@ -357,7 +357,7 @@ impl<'a> Player<'a> {
 
     fn step(&mut self) -> Result<(), String> {
         self.run.step();
-        match self.session().runaway() {
+        match self.session().simulation().runaway() {
             Some(runaway) => Err(runaway.to_string()),
             None if self.work() > MAX_EVENTS => Err(format!(
                 "the run up to here has more than {MAX_EVENTS} events. Let less time pass, or use fewer servers"
@@ -367,7 +367,7 @@ impl<'a> Player<'a> {
     }
 
     fn work(&self) -> u64 {
-        self.session().trace().order().len() as u64 + self.session().effort()
+        self.session().trace().order().len() as u64 + self.session().simulation().effort()
     }
 }
 

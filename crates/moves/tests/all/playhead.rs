@@ -111,7 +111,7 @@ fn interrupt(
 fn sweep_in_every_protocol_a_move_after_a_random_message_is_the_next_thing_to_happen() {
     let mut faults = Vec::new();
     for entry in
-        all().iter().filter(|it| (it.start)((it.scenario)(None)).is_ok_and(|run| run.blueprint().is_some()))
+        all().iter().filter(|it| (it.start)((it.scenario)(None)).is_ok_and(|run| run.simulation().blueprint().is_some()))
     {
         let mut made = 0;
         for seed in 1..=4 {
@@ -190,7 +190,7 @@ fn every_entry_of_a_node_s_menu_has_a_line() {
 
     let whole = run(&start);
     let (message, _) = whole.trace().messages().find(|(id, _)| id.node == A).unwrap();
-    let (field, _) = whole.facts(message)[0];
+    let (field, _) = whole.simulation().facts(message)[0];
     actions.extend([
         Action::Duplicate { message },
         Action::Rewrite { message, field: field.to_owned(), value: 7 },

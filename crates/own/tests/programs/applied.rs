@@ -86,7 +86,7 @@ fn a_long_log_costs_less_than_one_event_for_each_entry() {
         every("grow", 5, () => disk.log.push({ term: 1, call: { number: disk.log.length } }));"#;
     let reporting =
         format!("{growing} reportApplied(() => ({{ log: disk.log, committed: disk.log.length }}));");
-    let effort = |source| run(source).unwrap().session().effort();
+    let effort = |source| run(source).unwrap().session().simulation().effort();
     let cost = effort(&reporting) - effort(growing);
     assert!((1..600).contains(&cost), "600 entries cost {cost} events");
 }

@@ -167,7 +167,7 @@ fn sweep_mutated_programs_run_or_are_refused() {
         let Ok(mut run) = (entry().start)(scenario(&source)) else { continue };
         run.run_until(Ns::s(1), 300);
         let end = Key::end_of(run.trace().reached());
-        assert!(run.node(A, end).is_some() && run.pictures(A, end).len() <= 2, "{source}");
+        assert!(run.node(A, end).is_some() && run.simulation().pictures(A, end).len() <= 2, "{source}");
         started += 1;
     }
     assert!(is_sample() || started > 200, "only {started} programs have started");

@@ -81,7 +81,7 @@ fn an_event_marks_the_lines_that_it_ran() {
     let story = play(calling(START, &["put x 1"]));
     let session = story.session();
     let at = |node: NodeId| *session.trace().order().iter().rfind(|event| event.node == node).unwrap();
-    let lines = |node| format!("{:?}", session.marks(at(node)));
+    let lines = |node| format!("{:?}", session.simulation().marks(at(node)));
     assert!(["\"6\"", "\"7\"", "\"8\""].iter().all(|line| lines(A).contains(line)), "{}", lines(A));
     assert!(lines(B).contains("\"11\"") && !lines(B).contains("\"6\""), "{}", lines(B));
 }

@@ -46,7 +46,7 @@ fn every_moment_shows_the_calls_that_wait() {
 fn an_event_lights_the_lines_from_its_await_on() {
     let story = play(calling(SLOW, &["add 5"]));
     let last = *story.session().trace().order().iter().rfind(|event| event.node == A).unwrap();
-    let marks = format!("{:?}", story.session().marks(last));
+    let marks = format!("{:?}", story.session().simulation().marks(last));
     let lines: Vec<u32> = (0..99).filter(|line| marks.contains(&format!("\"{line}\""))).collect();
     assert_eq!(lines, [4, 5, 7]);
 }

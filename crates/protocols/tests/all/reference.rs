@@ -131,7 +131,7 @@ fn the_echo_tree_is_drawn_as_parents_and_children() {
     let run = opened("echo");
     let end = Key::end_of(run.scenario().until);
     let drawn = |node: NodeId, name: &str| -> Vec<String> {
-        match run.pictures(node, end).into_iter().find(|picture| picture.name == name).map(|it| it.form) {
+        match run.simulation().pictures(node, end).into_iter().find(|picture| picture.name == name).map(|it| it.form) {
             Some(Form::Set(items)) => items.into_iter().map(|item| item.text).collect(),
             _ => Vec::new(),
         }

@@ -237,14 +237,14 @@ fn a_lie_about_what_a_segment_carries_is_believed() {
     let asks =
         |kind: &str| session.trace().messages().find(|&(id, _)| session.message(id).unwrap().kind == kind);
     let (message, record) = asks("RequestVote").expect("votes are asked for");
-    assert_eq!(session.facts(message), [("term", 1)]);
+    assert_eq!(session.simulation().facts(message), [("term", 1)]);
     let action = Action::Rewrite { message, field: "term".to_owned(), value: 7 };
     let lied = run(with_script(scenario, [(record.sent.0 + Ns(1), action)]));
     let at = record.fate.at.0;
     let term = lied.field(record.to, at, "currentTerm");
     assert_eq!(term, ["7"], "the receiver believes it");
     // A segment without a payload has no fields to forge.
-    assert_eq!(session.facts(asks("SYN").expect("connections are opened").0), []);
+    assert_eq!(session.simulation().facts(asks("SYN").expect("connections are opened").0), []);
 }
 
 #[test]

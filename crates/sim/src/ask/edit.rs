@@ -161,7 +161,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
         return Some(format!("With “{title}”"));
     }
     if is_replay || added.is_empty() && removed.is_empty() {
-        let rules = [before, after].map(|session| session.missing_rule(variant(session.scenario())));
+        let rules = [before, after].map(|session| session.simulation().missing_rule(variant(session.scenario())));
         return describe_changed_setting(old, new).map(|words| match rules {
             [old, Some(rule)] if old != Some(rule) => format!("Without the rule “{rule}”"),
             [Some(rule), None] => format!("With the rule “{rule}”"),
@@ -187,7 +187,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
         // One added call. If it also adds a client, each partition's entry is rewritten to put that client on one side,
         // and so appears in both `added` and `removed`.
         ([Action::Op { client, op, .. }], ..) if added.len() == removed.len() + 1 => {
-            format!("If {} calls {}", name(new, *client), after.words_if_call(op.clone()))
+            format!("If {} calls {}", name(new, *client), after.simulation().words_if_call(op.clone()))
         }
         (
             [Action::Deliver { message: id }] | [Action::Hold { .. }, Action::Deliver { message: id }],
@@ -236,7 +236,7 @@ pub(super) fn label_before(before: &dyn Session, after: &dyn Session) -> Option<
 }
 
 pub(super) fn strikes_rule(before: &dyn Session, after: &dyn Session) -> bool {
-    let [old, new] = [before, after].map(|session| session.missing_rule(variant(session.scenario())));
+    let [old, new] = [before, after].map(|session| session.simulation().missing_rule(variant(session.scenario())));
     old.is_none() && new.is_some()
 }
 

@@ -51,7 +51,7 @@ impl Endings {
     /// # Errors
     /// If the patch gives no valid scenario, or `after` is not a simulated run (an imported log, for example).
     pub fn of(after: &dyn Session, patch: &Value) -> Result<Endings, String> {
-        let blueprint = after.blueprint().ok_or("only a simulated run has another ending")?;
+        let blueprint = after.simulation().blueprint().ok_or("only a simulated run has another ending")?;
         let mut scenario = edit::patched(after.scenario(), patch)?;
 
         // `after` may be a failure that a search found in a variant that leaves out a rule. The patch in a saved link

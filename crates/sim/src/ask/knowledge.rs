@@ -17,7 +17,7 @@ use crate::pictures::{Legend, Picture};
 use crate::protocol::{Awaited, LogView, MsgView};
 use crate::rules::Mark;
 use crate::scenario::{Action, Scenario};
-use crate::session::{EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
+use crate::session::{Simulation, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
 use crate::sorted::Map;
 use crate::time::Ns;
 use crate::trace::Trace;
@@ -68,7 +68,7 @@ impl<'a> Knowledge<'a> {
     pub fn new(run: WholeRun<'a>, viewer: NodeId, now: Key) -> Option<Knowledge<'a>> {
         let trace = run.read(|run| run.trace().lane(viewer).map(|_| run.trace().seen_by(viewer, now)))?;
         let scenario = run.read(|run| scenario_within(run.scenario(), &trace));
-        let pseudocode = run.read(|run| run.pseudocode().map(str::to_owned));
+        let pseudocode = run.read(|run| run.simulation().pseudocode().map(str::to_owned));
 
         let text = |&id: &EventId| {
             let origin = trace.id_in_run(id)?;
@@ -129,26 +129,16 @@ impl Session for Knowledge<'_> {
         &()
     }
 
+    fn simulation(&self) -> &dyn Simulation {
+        self
+    }
+
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView> {
         self.run.read(|run| run.node(node, self.last_known(node, now)?))
     }
 
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
         self.run.read(|run| run.log(node, self.last_known(node, now)?, before, count))
-    }
-
-    fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
-        self.last_known(node, now)
-            .map(|then| self.run.read(|run| run.pictures(node, then)))
-            .unwrap_or_default()
-    }
-
-    fn legend(&self) -> Legend {
-        self.run.read(|run| run.legend())
-    }
-
-    fn call_of(&self, id: MsgId) -> Option<OpId> {
-        self.run.read(|run| run.call_of(id))
     }
 
     /// Returns only the viewer's own timers: it cannot know the others' timers, or which messages are in flight.
@@ -165,26 +155,6 @@ impl Session for Knowledge<'_> {
         Some(explanation)
     }
 
-    fn missing_rule(&self, variant: &str) -> Option<&'static str> {
-        self.run.read(|run| run.missing_rule(variant))
-    }
-
-    fn pseudocode(&self) -> Option<&str> {
-        self.pseudocode.as_deref()
-    }
-
-    fn marks(&self, event: EventId) -> Vec<Mark> {
-        self.trace.id_in_run(event).map(|id| self.run.read(|run| run.marks(id))).unwrap_or_default()
-    }
-
-    fn phrases(&self, event: EventId) -> Vec<Phrase> {
-        self.trace.id_in_run(event).map(|id| self.run.read(|run| run.phrases(id))).unwrap_or_default()
-    }
-
-    fn reads_clock(&self, event: EventId) -> bool {
-        self.trace.id_in_run(event).is_some_and(|id| self.run.read(|run| run.reads_clock(id)))
-    }
-
     fn words(&self, event: EventId) -> Option<&str> {
         Some(&self.texts.get(&event)?.0)
     }
@@ -195,22 +165,6 @@ impl Session for Knowledge<'_> {
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
         self.trace.message(id).and_then(|_| self.run.read(|run| run.message(id)))
-    }
-
-    fn facts(&self, id: MsgId) -> Vec<(&'static str, i64)> {
-        self.run.read(|run| run.facts(id))
-    }
-
-    fn is_forged(&self, id: MsgId) -> bool {
-        self.run.read(|run| run.is_forged(id))
-    }
-
-    fn timer(&self, id: TimerId) -> Option<String> {
-        self.run.read(|run| run.timer(id))
-    }
-
-    fn awaited(&self, id: TimerId) -> Option<Awaited> {
-        self.run.read(|run| run.awaited(id))
     }
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
@@ -229,26 +183,10 @@ impl Session for Knowledge<'_> {
         self.run.read(|run| run.written_label(id))
     }
 
-    fn words_if_call(&self, text: String) -> String {
-        self.run.read(|run| run.words_if_call(text))
-    }
-
-    fn epoch_noun(&self) -> &'static str {
-        self.run.read(|run| run.epoch_noun())
-    }
-
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {
         let is_answered = self.is_answered(id)?;
         let TypedCall { request, answer } = self.run.read(|run| run.typed_call(id))?;
         Some(TypedCall { request, answer: answer.filter(|_| is_answered) })
-    }
-
-    fn epoch_name(&self, epoch: u64) -> String {
-        self.run.read(|run| run.epoch_name(epoch))
-    }
-
-    fn monitors(&self) -> Vec<&'static str> {
-        Vec::new()
     }
 
     fn hash_of(&self, event: EventId) -> [u8; 32] {
@@ -257,5 +195,69 @@ impl Session for Knowledge<'_> {
 
     fn hashes(&self, moments: &[Key]) -> Vec<[u8; 32]> {
         self.run.read(|run| run.hashes(moments))
+    }
+}
+
+impl Simulation for Knowledge<'_> {
+    fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
+        self.last_known(node, now)
+            .map(|then| self.run.read(|run| run.simulation().pictures(node, then)))
+            .unwrap_or_default()
+    }
+
+    fn legend(&self) -> Legend {
+        self.run.read(|run| run.simulation().legend())
+    }
+
+    fn call_of(&self, id: MsgId) -> Option<OpId> {
+        self.run.read(|run| run.simulation().call_of(id))
+    }
+
+    fn missing_rule(&self, variant: &str) -> Option<&'static str> {
+        self.run.read(|run| run.simulation().missing_rule(variant))
+    }
+
+    fn pseudocode(&self) -> Option<&str> {
+        self.pseudocode.as_deref()
+    }
+
+    fn marks(&self, event: EventId) -> Vec<Mark> {
+        self.trace.id_in_run(event).map(|id| self.run.read(|run| run.simulation().marks(id))).unwrap_or_default()
+    }
+
+    fn phrases(&self, event: EventId) -> Vec<Phrase> {
+        self.trace.id_in_run(event).map(|id| self.run.read(|run| run.simulation().phrases(id))).unwrap_or_default()
+    }
+
+    fn reads_clock(&self, event: EventId) -> bool {
+        self.trace.id_in_run(event).is_some_and(|id| self.run.read(|run| run.simulation().reads_clock(id)))
+    }
+
+    fn facts(&self, id: MsgId) -> Vec<(&'static str, i64)> {
+        self.run.read(|run| run.simulation().facts(id))
+    }
+
+    fn is_forged(&self, id: MsgId) -> bool {
+        self.run.read(|run| run.simulation().is_forged(id))
+    }
+
+    fn timer(&self, id: TimerId) -> Option<String> {
+        self.run.read(|run| run.simulation().timer(id))
+    }
+
+    fn awaited(&self, id: TimerId) -> Option<Awaited> {
+        self.run.read(|run| run.simulation().awaited(id))
+    }
+
+    fn words_if_call(&self, text: String) -> String {
+        self.run.read(|run| run.simulation().words_if_call(text))
+    }
+
+    fn epoch_noun(&self) -> &'static str {
+        self.run.read(|run| run.simulation().epoch_noun())
+    }
+
+    fn epoch_name(&self, epoch: u64) -> String {
+        self.run.read(|run| run.simulation().epoch_name(epoch))
     }
 }

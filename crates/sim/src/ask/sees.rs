@@ -99,7 +99,7 @@ fn trigger(session: &dyn Session, step: EventId) -> Option<String> {
             ))
         }
         Cause::Timer(seq) => {
-            Some(format!(" after its timer “{}”", session.timer(TimerId { node: step.node, seq })?))
+            Some(format!(" after its timer “{}”", session.simulation().timer(TimerId { node: step.node, seq })?))
         }
         _ => None,
     }

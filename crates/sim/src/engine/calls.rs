@@ -53,7 +53,7 @@ impl Engine {
             .unwrap_or_else(|| self.look_up_call(label))
     }
 
-    /// See [`Session::words_if_call`](crate::session::Session::words_if_call).
+    /// See [`Simulation::words_if_call`](crate::session::Simulation::words_if_call).
     pub(super) fn look_up_call(&self, text: String) -> String {
         let mut known = self.call_words.lock().unwrap_or_else(PoisonError::into_inner);
         known.entered.resize(self.machine.lines.len(), 0);

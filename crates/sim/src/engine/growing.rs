@@ -32,7 +32,7 @@ pub struct Growing {
 
 impl Growing {
     pub fn start(entry: &ProtocolEntry, scenario: Scenario) -> Result<Growing, BadScenario> {
-        let blueprint = (entry.start)(scenario.clone())?.blueprint();
+        let blueprint = (entry.start)(scenario.clone())?.simulation().blueprint();
         let factory = blueprint.ok_or_else(|| BadScenario("a recorded run cannot be changed".to_owned()))?.0;
         Ok(Growing { engine: Engine::start(scenario, factory)?, last: None, flying: Vec::new() })
     }

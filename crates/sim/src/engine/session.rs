@@ -21,7 +21,7 @@ use crate::protocol::{Awaited, Effect, LogView, MsgView};
 use crate::rules::Mark;
 use crate::runaway::Runaway;
 use crate::scenario::Scenario;
-use crate::session::{Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
+use crate::session::{Simulation, Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
 use crate::sorted;
 use crate::time::Ns;
 use crate::trace::{Cause, EventKind, FateKind, Instant, MARK_EVERY, NEVER, Trace};
@@ -40,15 +40,11 @@ impl Session for Engine {
         self.compute(until, max_events)
     }
 
-    fn runaway(&self) -> Option<Runaway> {
-        self.guard.found
-    }
-
-    fn effort(&self) -> u64 {
-        self.machine.protocol.effort().unwrap_or(0)
-    }
-
     fn as_any(&self) -> &dyn Any {
+        self
+    }
+
+    fn simulation(&self) -> &dyn Simulation {
         self
     }
 
@@ -77,16 +73,6 @@ impl Session for Engine {
         self.machine.protocol.log(past.memory.state(), past.memory.written(), before, count)
     }
 
-    fn legend(&self) -> Legend {
-        self.machine.factory.info.legend
-    }
-
-    fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
-        let Some(index) = self.trace.nodes.index(node) else { return Vec::new() };
-        let past = self.node_after(index, self.trace.node_count_until(node, now));
-        self.machine.protocol.pictures(past.memory.state(), past.memory.written())
-    }
-
     fn pending(&self, now: Key) -> Vec<Pending> {
         let mut pending: Vec<Pending> =
             self.messages_under_way(now).filter_map(|id| self.pending_message(id)).collect();
@@ -97,6 +83,127 @@ impl Session for Engine {
         }
         sorted::sort_by_key(&mut pending, |pending| (pending.due.unwrap_or(NEVER), pending.what));
         pending
+    }
+
+    fn explain(&self, event: EventId) -> Option<EventExplanation> {
+        let record = self.trace.event(event)?;
+        let sentence = match (record.kind, record.cause) {
+            (EventKind::Message, Cause::Message(id)) => self.named_view(id).map(|view| view.sentence),
+            (kind, _) => kind.in_words().map(|(_, meaning)| meaning.to_owned()),
+        };
+        let named = |text| self.scenario.named(text);
+        let of_all = |text| self.scenario.named_of_all(text);
+        let mut explained = EventExplanation {
+            title: words::title(self, event),
+            sentence: named(sentence.unwrap_or_default()),
+            ..EventExplanation::default()
+        };
+        let mut sent = self.trace.sends(event);
+        for effect in self.effects_of(event) {
+            match effect {
+                Effect::Note(note) => explained.notes.push(named(note)),
+                effect => {
+                    let message = if let Effect::Send { .. } = effect { sent.next() } else { None };
+                    explained.effects.push(of_all(self.effect_sentence(event.node, effect, message)));
+                }
+            }
+        }
+        if self.trace.loses_write(event) {
+            explained.notes.push("The write under way is lost, and so is the rest of that step.".to_owned());
+        }
+        if self.trace.begins_write(event) {
+            explained.notes.push(named(format!(
+                "Then {} writes to its disk, and waits until that is done.",
+                event.node
+            )));
+        }
+        explained.cut_short = self.plan.crashes_inside.contains_key(&event) && record.kind.is_activation();
+        Some(explained)
+    }
+
+    fn message(&self, id: MsgId) -> Option<MsgView> {
+        let view = self.named_view(id)?;
+        let [label, sentence] =
+            [self.spoken_label(id, view.label), view.sentence].map(|it| self.scenario.named(it));
+        Some(MsgView { label, sentence, ..view })
+    }
+
+    fn written_label(&self, id: MsgId) -> Option<String> {
+        Some(self.scenario.named(self.named_view(id)?.label))
+    }
+
+    fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
+        let (index, place) = self.find_call(id)?;
+        if self.scenario.features().speaks_calls {
+            self.spoken_call(index, place)
+        } else {
+            self.machine.op(index, place, false)
+        }
+    }
+
+    fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
+        let (index, place) = self.find_call(id)?;
+        self.named_call(index, place)
+    }
+
+    fn typed_call(&self, id: OpId) -> Option<TypedCall> {
+        let (index, place) = self.find_call(id)?;
+        self.machine.typed_call(index, place, self.scenario())
+    }
+
+    fn hash_of(&self, event: EventId) -> [u8; 32] {
+        let mut hasher = PortableHasher::default();
+        self.hash_event(event, &mut hasher);
+        hasher.finish_all()
+    }
+
+    fn hashes(&self, moments: &[Key]) -> Vec<[u8; 32]> {
+        let last = moments.last().copied().unwrap_or(Key::START);
+        let fates = self.trace.messages().filter(|(_, message)| message.fate.kind != FateKind::InFlight);
+        let fates = fates.map(|(id, message)| (Key::fate(message.fate.at, message.to, id), id));
+        let mut fates: Vec<(Key, MsgId)> = fates.filter(|&(key, _)| key <= last).collect();
+        sorted::sort(&mut fates);
+        let (mut fates, mut events) =
+            (fates.into_iter().peekable(), self.trace.order.iter().copied().peekable());
+        let mut hasher = PortableHasher::default();
+        let up_to = |&moment: &Key| {
+            // Hash events and fates in the total order, so that one pass gives the hash of every prefix.
+            loop {
+                let event = events.peek().and_then(|&event| self.trace.event(event)).map(|event| event.key);
+                let event = event.filter(|&key| key <= moment);
+                let fate = fates.peek().map(|&(key, _)| key).filter(|&key| key <= moment);
+                match (event, fate) {
+                    (Some(event), fate) if fate.is_none_or(|fate| event < fate) => {
+                        events.next().into_iter().for_each(|event| self.hash_event(event, &mut hasher));
+                    }
+                    (_, Some(_)) => {
+                        fates.next().into_iter().for_each(|(_, id)| self.hash_fate(id, &mut hasher))
+                    }
+                    (_, None) => return hasher.clone().finish_all(),
+                }
+            }
+        };
+        moments.iter().map(up_to).collect()
+    }
+}
+
+impl Simulation for Engine {
+    fn runaway(&self) -> Option<Runaway> {
+        self.guard.found
+    }
+
+    fn effort(&self) -> u64 {
+        self.machine.protocol.effort().unwrap_or(0)
+    }
+
+    fn legend(&self) -> Legend {
+        self.machine.factory.info.legend
+    }
+
+    fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
+        let Some(index) = self.trace.nodes.index(node) else { return Vec::new() };
+        let past = self.node_after(index, self.trace.node_count_until(node, now));
+        self.machine.protocol.pictures(past.memory.state(), past.memory.written())
     }
 
     fn illustration_kind(&self) -> Option<Kind> {
@@ -156,53 +263,6 @@ impl Session for Engine {
         Some(Blueprint(self.machine.factory))
     }
 
-    fn explain(&self, event: EventId) -> Option<EventExplanation> {
-        let record = self.trace.event(event)?;
-        let sentence = match (record.kind, record.cause) {
-            (EventKind::Message, Cause::Message(id)) => self.named_view(id).map(|view| view.sentence),
-            (kind, _) => kind.in_words().map(|(_, meaning)| meaning.to_owned()),
-        };
-        let named = |text| self.scenario.named(text);
-        let of_all = |text| self.scenario.named_of_all(text);
-        let mut explained = EventExplanation {
-            title: words::title(self, event),
-            sentence: named(sentence.unwrap_or_default()),
-            ..EventExplanation::default()
-        };
-        let mut sent = self.trace.sends(event);
-        for effect in self.effects_of(event) {
-            match effect {
-                Effect::Note(note) => explained.notes.push(named(note)),
-                effect => {
-                    let message = if let Effect::Send { .. } = effect { sent.next() } else { None };
-                    explained.effects.push(of_all(self.effect_sentence(event.node, effect, message)));
-                }
-            }
-        }
-        if self.trace.loses_write(event) {
-            explained.notes.push("The write under way is lost, and so is the rest of that step.".to_owned());
-        }
-        if self.trace.begins_write(event) {
-            explained.notes.push(named(format!(
-                "Then {} writes to its disk, and waits until that is done.",
-                event.node
-            )));
-        }
-        explained.cut_short = self.plan.crashes_inside.contains_key(&event) && record.kind.is_activation();
-        Some(explained)
-    }
-
-    fn message(&self, id: MsgId) -> Option<MsgView> {
-        let view = self.named_view(id)?;
-        let [label, sentence] =
-            [self.spoken_label(id, view.label), view.sentence].map(|it| self.scenario.named(it));
-        Some(MsgView { label, sentence, ..view })
-    }
-
-    fn written_label(&self, id: MsgId) -> Option<String> {
-        Some(self.scenario.named(self.named_view(id)?.label))
-    }
-
     fn words_if_call(&self, text: String) -> String {
         self.look_up_call(text)
     }
@@ -229,25 +289,6 @@ impl Session for Engine {
         self.machine.protocol.awaited(self.timer_for(id)?)
     }
 
-    fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
-        let (index, place) = self.find_call(id)?;
-        if self.scenario.features().speaks_calls {
-            self.spoken_call(index, place)
-        } else {
-            self.machine.op(index, place, false)
-        }
-    }
-
-    fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
-        let (index, place) = self.find_call(id)?;
-        self.named_call(index, place)
-    }
-
-    fn typed_call(&self, id: OpId) -> Option<TypedCall> {
-        let (index, place) = self.find_call(id)?;
-        self.machine.typed_call(index, place, self.scenario())
-    }
-
     fn epoch_name(&self, epoch: u64) -> String {
         self.machine.protocol.epoch_name(epoch)
     }
@@ -268,41 +309,6 @@ impl Session for Engine {
 
     fn promises(&self) -> Option<Promises> {
         Some(self.machine.protocol.promises())
-    }
-
-    fn hash_of(&self, event: EventId) -> [u8; 32] {
-        let mut hasher = PortableHasher::default();
-        self.hash_event(event, &mut hasher);
-        hasher.finish_all()
-    }
-
-    fn hashes(&self, moments: &[Key]) -> Vec<[u8; 32]> {
-        let last = moments.last().copied().unwrap_or(Key::START);
-        let fates = self.trace.messages().filter(|(_, message)| message.fate.kind != FateKind::InFlight);
-        let fates = fates.map(|(id, message)| (Key::fate(message.fate.at, message.to, id), id));
-        let mut fates: Vec<(Key, MsgId)> = fates.filter(|&(key, _)| key <= last).collect();
-        sorted::sort(&mut fates);
-        let (mut fates, mut events) =
-            (fates.into_iter().peekable(), self.trace.order.iter().copied().peekable());
-        let mut hasher = PortableHasher::default();
-        let up_to = |&moment: &Key| {
-            // Hash events and fates in the total order, so that one pass gives the hash of every prefix.
-            loop {
-                let event = events.peek().and_then(|&event| self.trace.event(event)).map(|event| event.key);
-                let event = event.filter(|&key| key <= moment);
-                let fate = fates.peek().map(|&(key, _)| key).filter(|&key| key <= moment);
-                match (event, fate) {
-                    (Some(event), fate) if fate.is_none_or(|fate| event < fate) => {
-                        events.next().into_iter().for_each(|event| self.hash_event(event, &mut hasher));
-                    }
-                    (_, Some(_)) => {
-                        fates.next().into_iter().for_each(|(_, id)| self.hash_fate(id, &mut hasher))
-                    }
-                    (_, None) => return hasher.clone().finish_all(),
-                }
-            }
-        };
-        moments.iter().map(up_to).collect()
     }
 }
 

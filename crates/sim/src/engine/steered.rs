@@ -20,7 +20,7 @@ impl Steered {
     /// workload, and all of its network but the latency.
     pub fn start(like: &dyn Session, mut scenario: Scenario) -> Result<Steered, BadScenario> {
         let blueprint =
-            like.blueprint().ok_or_else(|| BadScenario("a recorded run cannot be steered".to_owned()))?;
+            like.simulation().blueprint().ok_or_else(|| BadScenario("a recorded run cannot be steered".to_owned()))?;
 
         scenario.faults.clear();
         scenario.workload.ops.clear();

@@ -29,7 +29,7 @@ pub fn timers(session: &dyn Session) -> Map<String, Ns> {
     let mut found = Map::new();
     for (node, lane) in session.trace().lanes() {
         for (timer, seq) in lane.timers.iter().zip(1..) {
-            if let Some(name) = session.timer_name(TimerId { node, seq })
+            if let Some(name) = session.simulation().timer_name(TimerId { node, seq })
                 && !found.contains_key(&name)
                 && let Some(set) = lane.events.get(timer.event as usize - 1)
             {

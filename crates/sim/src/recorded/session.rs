@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::clock::{Change, Clock};
 use crate::hash::PortableHasher;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
+use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource};
 use crate::order::Key;
 use crate::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use crate::recorded::events::{Recording, StoredDetail};
@@ -15,7 +15,7 @@ use crate::recorded::order::begins;
 use crate::recorded::{Lost, check, store};
 use crate::scenario::{ClockSpec, Features, Scenario};
 use crate::session::{
-    Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session, SpanView,
+    Spans, Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session, SpanView,
 };
 use crate::time::Ns;
 use crate::trace::{
@@ -297,6 +297,10 @@ impl Session for Replay {
         self
     }
 
+    fn spans(&self) -> &dyn Spans {
+        self
+    }
+
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView> {
         let lane = self.trace.lane(node)?;
         let count = self.trace.node_count_until(node, now);
@@ -363,36 +367,6 @@ impl Session for Replay {
         Some(self.past.recording.words(self.place(event)?))
     }
 
-    fn lasted(&self, event: EventId) -> Option<Ns> {
-        self.span(event)?.lasted
-    }
-
-    fn span(&self, event: EventId) -> Option<SpanView<'_>> {
-        let (known, attributes) = self.past.recording.known(self.place(event)?)?;
-        let parent = known.parent.map(|parent| self.past.id(parent as usize));
-        Some(SpanView { lasted: known.lasted, parent, failed: known.failed, attributes })
-    }
-
-    fn parts(&self, event: EventId) -> Vec<EventId> {
-        let Some(place) = self.place(event) else { return Vec::new() };
-        let parts = &self.past.parts;
-        let first = parts.partition_point(|&(whole, _)| (whole as usize) < place);
-        let own = parts[first..].iter().take_while(|&&(whole, _)| whole as usize == place);
-        own.map(|&(_, part)| self.past.id(part as usize)).collect()
-    }
-
-    fn facts(&self, _: MsgId) -> Vec<(&'static str, i64)> {
-        Vec::new()
-    }
-
-    fn is_forged(&self, _: MsgId) -> bool {
-        false
-    }
-
-    fn timer(&self, _: TimerId) -> Option<String> {
-        None
-    }
-
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
         let OpSource::Workload(number) = id.source else { return None };
         let lane = self.trace.lane(id.client)?;
@@ -403,14 +377,6 @@ impl Session for Replay {
         let answer = |logged: &str| logged.strip_prefix(request)?.strip_prefix(": ").map(str::to_owned);
         let logged = record.returned.and_then(words);
         Some((request.to_owned(), logged.map(|logged| answer(logged).unwrap_or_else(|| logged.to_owned()))))
-    }
-
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
-    fn monitors(&self) -> Vec<&'static str> {
-        Vec::new()
     }
 
     fn hash_of(&self, event: EventId) -> [u8; 32] {
@@ -428,6 +394,22 @@ impl Session for Replay {
             hasher.clone().finish_all()
         };
         moments.iter().map(up_to).collect()
+    }
+}
+
+impl Spans for Replay {
+    fn span(&self, event: EventId) -> Option<SpanView<'_>> {
+        let (known, attributes) = self.past.recording.known(self.place(event)?)?;
+        let parent = known.parent.map(|parent| self.past.id(parent as usize));
+        Some(SpanView { lasted: known.lasted, parent, failed: known.failed, attributes })
+    }
+
+    fn parts(&self, event: EventId) -> Vec<EventId> {
+        let Some(place) = self.place(event) else { return Vec::new() };
+        let parts = &self.past.parts;
+        let first = parts.partition_point(|&(whole, _)| (whole as usize) < place);
+        let own = parts[first..].iter().take_while(|&&(whole, _)| whole as usize == place);
+        own.map(|&(_, part)| self.past.id(part as usize)).collect()
     }
 }
 

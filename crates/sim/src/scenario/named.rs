@@ -158,7 +158,7 @@ impl NamedEntries {
             // Run at least up to the entry's time, even if `--until` has set an earlier end.
             let mut run = (protocol.start)(Scenario { until: scenario.until.max(at), ..scenario.clone() })?;
             if run.run_until(at, budget) == Progress::More {
-                if let Some(runaway) = run.runaway() {
+                if let Some(runaway) = run.simulation().runaway() {
                     return bad(format!("script entry {id}: the run stops before it: {runaway}"));
                 }
                 return bad(format!(

@@ -88,7 +88,7 @@ impl Story {
 impl TrueRun {
     fn of(session: &dyn Session, node: NodeId, from: Ns) -> Option<TrueRun> {
         let mut run: Box<dyn Session> =
-            Engine::start(with_true_clock(session.scenario(), node), session.blueprint()?.0).ok()?;
+            Engine::start(with_true_clock(session.scenario(), node), session.simulation().blueprint()?.0).ok()?;
         run.run_until(session.trace().reached() + MAX_OUTCOME_DELAY + MAX_OUTCOME_DELAY, MAX_EVENTS);
         let story = Story::of(run.trace());
 
@@ -117,7 +117,7 @@ impl TrueRun {
         let titles = outcomes.into_iter().take(MAX_OUTCOMES).flat_map(|(at, event, place)| {
             let phrases = match place {
                 Some(place) => story.words(&*run, &story.outcomes[place]).into_iter().collect(),
-                None => run.phrases(event),
+                None => run.simulation().phrases(event),
             };
             phrases.into_iter().map(move |phrase| (at, phrase.title()))
         });

@@ -120,7 +120,7 @@ impl Deed {
             Kind::Declared(declaration) => session.trace().lanes().any(|(node, lane)| {
                 let on_topic =
                     lane.headlines.iter().filter(|it| it.topic == declaration.topic && it.rank.is_some());
-                let mut phrases = on_topic.flat_map(|it| session.phrases(EventId { node, index: it.event }));
+                let mut phrases = on_topic.flat_map(|it| session.simulation().phrases(EventId { node, index: it.event }));
                 phrases.any(|phrase| self.has_title_of(&phrase))
             }),
             Kind::Stall { call: None, .. } => {

@@ -107,7 +107,7 @@ impl Story {
         let node = outcome.event.node;
         let role = || Some(session.role_words(trace.status(node, outcome.at)?));
         let declared = |it: Declaration| {
-            let mut phrase = session.phrases(outcome.event).into_iter().nth(it.place)?;
+            let mut phrase = session.simulation().phrases(outcome.event).into_iter().nth(it.place)?;
             let decision = phrase.decision.clone();
             Some(
                 phrase

@@ -63,13 +63,13 @@ pub(crate) fn latest_headlines(
 pub(crate) fn progress(session: &dyn Session, event: EventId, topic: u64) -> Option<Phrase> {
     let place =
         headlines_at(session.trace(), event).iter().rposition(|it| it.topic == topic && it.is_progress())?;
-    session.phrases(event).into_iter().nth(place)
+    session.simulation().phrases(event).into_iter().nth(place)
 }
 
 /// The reason that a node gives for refusing at `event`, such as `A's log is behind`.
 pub(crate) fn objection(session: &dyn Session, event: EventId) -> Option<String> {
     let place = headlines_at(session.trace(), event).iter().position(|it| it.role == Role::Refusal)?;
-    Some(session.phrases(event).into_iter().nth(place)?.detail)
+    Some(session.simulation().phrases(event).into_iter().nth(place)?.detail)
 }
 
 impl<'a> Round<'a> {

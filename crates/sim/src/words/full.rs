@@ -111,7 +111,7 @@ pub(crate) fn step(session: &dyn Session, id: EventId, event: &EventRecord) -> S
 /// is clear only if its subject is the node, and it does not come from a program, whose notes may say anything.
 fn stands_alone(session: &dyn Session, id: EventId, decision: &str) -> bool {
     let scenario = session.scenario();
-    let is_of_fact = session.marks(id).iter().any(|mark| mark.decision.is_some());
+    let is_of_fact = session.simulation().marks(id).iter().any(|mark| mark.decision.is_some());
     is_of_fact
         || program::source(scenario).is_none() && undeclared::is_about(decision, &name(scenario, id.node))
 }
@@ -149,7 +149,7 @@ pub fn outcome_caption(session: &dyn Session, heading: &Heading, at: Key, event:
     let is_retold = |id: EventId| {
         let node = name(session.scenario(), id.node);
         matches!(&notes[..], [note] if undeclared::is_about(note, &node))
-            && matches!(&session.phrases(id)[..], [only] if session.scenario().named_of_all(only.title()) == heading.title)
+            && matches!(&session.simulation().phrases(id)[..], [only] if session.scenario().named_of_all(only.title()) == heading.title)
     };
     let text = match notes.first().cloned() {
         Some(note) if note.contains(&heading.title) || event.is_some_and(is_retold) => note,

@@ -61,11 +61,11 @@ impl Words for Names<'_> {
     }
 
     fn timer(&self, id: TimerId) -> String {
-        format!("{} of {}", self.0.timer(id).unwrap_or_else(|| "timer".to_owned()), self.node(id.node))
+        format!("{} of {}", self.0.simulation().timer(id).unwrap_or_else(|| "timer".to_owned()), self.node(id.node))
     }
 
     fn call(&self, written: &str) -> String {
-        self.0.words_if_call(written.to_owned())
+        self.0.simulation().words_if_call(written.to_owned())
     }
 
     fn clock(&self, at: Ns) -> String {

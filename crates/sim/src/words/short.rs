@@ -76,7 +76,7 @@ pub(super) fn trigger(session: &dyn Session, id: EventId, event: &EventRecord, s
             format!("{node} got {label} from {}", name(scenario, message.node))
         }
         (EventKind::Timer, Cause::Timer(seq)) => {
-            let timer = session.timer(TimerId { node: id.node, seq }).unwrap_or_default();
+            let timer = session.simulation().timer(TimerId { node: id.node, seq }).unwrap_or_default();
             if let Some(early) = earliness(session, id) {
                 return format!("{node}'s timer {} fires {early}", quoted(timer));
             }

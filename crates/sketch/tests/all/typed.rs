@@ -42,7 +42,7 @@ fn each_fault_has_its_fate_and_a_crash_ticks_no_clock() {
 fn the_verdict_on_every_cut_agrees_with_the_vector_clocks() {
     for (a, b) in (0..6).flat_map(|a| (0..6).map(move |b| (a, b))) {
         let session = run(&format!("A@1 -> B@3\nB@2 -> A@4\nA@2 -x B@4\nB@4 -> A@5\ncut A@{a} B@{b}"));
-        let (trace, cut) = (session.trace(), &session.cut_lines()[0]);
+        let (trace, cut) = (session.trace(), &session.sketch().cut_lines()[0]);
         let before = |((_, lane), time): ((_, &lightcone_sim::trace::Lane), _)| {
             lane.events.partition_point(|event| event.at() < time) as u32
         };

@@ -18,7 +18,7 @@ pub fn pictures(nth: usize, take: &mut dyn FnMut(Picture)) {
     let view = View { state: Some(vec![AUTO_STATE.to_owned()]), ..View::default() };
     for (name, session, now) in moments(nth) {
         let session = &*session;
-        let own = session.illustration_kind().map(|kind| kind.name()).filter(|&kind| kind != "cut");
+        let own = session.simulation().illustration_kind().map(|kind| kind.name()).filter(|&kind| kind != "cut");
         let logs = has_logs(session).then_some("logs");
         for kind in ["cluster", "table", "cut"].into_iter().chain(own).chain(logs) {
             draw(&name, session, (kind, &view), now, take);

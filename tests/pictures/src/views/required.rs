@@ -94,8 +94,8 @@ fn log_heads(session: &dyn Session, now: Key) -> Vec<String> {
 fn illustration(session: &dyn Session, kind: &str, now: Key) -> Vec<String> {
     let name = |node| name(session, node);
     let faults = session.trace().nodes().iter().filter_map(|node| Some((node, fault(session, node, now)?)));
-    let is_own = session.illustration_kind().is_some_and(|own| own.name() == kind);
-    let Some(own) = session.illustrate(now).filter(|_| is_own) else {
+    let is_own = session.simulation().illustration_kind().is_some_and(|own| own.name() == kind);
+    let Some(own) = session.simulation().illustrate(now).filter(|_| is_own) else {
         return faults.map(|(node, fault)| format!("{} {fault}", name(node))).chain(names(session)).collect();
     };
 

@@ -72,7 +72,7 @@ fn the_count_in_a_title_is_the_count_in_the_state() {
             assert_no_remark(slide);
             let Some((_, count)) = slide.title.split_once(" counts ") else { continue };
             let node = story.episodes(now).last().unwrap().event().node;
-            for picture in run.pictures(node, now) {
+            for picture in run.simulation().pictures(node, now) {
                 // A count below its quorum is already that of the next entry.
                 if let Form::Count { have, need, .. } = picture.form
                     && have >= need
@@ -98,7 +98,7 @@ fn accepted_entries_stand_beside_the_log_and_no_column_is_all_empty() {
 
     let mut cases = [0, 0];
     for (slide, &now) in slides(&*run, &moments).iter().zip(&moments) {
-        let mut pictures = run.trace().nodes().iter().flat_map(|node| run.pictures(node, now));
+        let mut pictures = run.trace().nodes().iter().flat_map(|node| run.simulation().pictures(node, now));
         let has_entries = pictures.any(|it| it.name == "accepted" && it.form != Form::Set(Vec::new()));
         assert_eq!(slide.drawing(Theme::Light).svg().contains(">accepted<"), has_entries, "{}", slide.title);
         cases[usize::from(has_entries)] += 1;

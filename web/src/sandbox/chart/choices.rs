@@ -34,7 +34,7 @@ pub fn plots(session: &dyn Session) -> Vec<(String, String)> {
         PLOTS.iter().map(|plot| (plot.0.to_owned(), plot.1.to_owned())).collect();
     let trace = session.trace();
     let moments = [Key::end_of(Ns::ZERO), Key::end_of(trace.reached())];
-    for gauge in trace.nodes().iter().flat_map(|node| moments.map(|now| session.gauges(node, now))).flatten()
+    for gauge in trace.nodes().iter().flat_map(|node| moments.map(|now| session.simulation().gauges(node, now))).flatten()
     {
         if all.iter().all(|(name, _)| name != gauge.name) {
             all.push((gauge.name.to_owned(), format!("Gauge: {}", gauge.name)));

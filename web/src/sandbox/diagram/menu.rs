@@ -131,7 +131,7 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
 }
 
 fn tolerates_lies(session: &dyn Session) -> bool {
-    let promises = session.promises().map(|it| it.list).unwrap_or_default();
+    let promises = session.simulation().promises().map(|it| it.list).unwrap_or_default();
     promises.iter().filter_map(|it| it.under).any(|under| under.has(Hazard::Lie))
 }
 
@@ -220,7 +220,7 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
             event.prevent_default();
             let (Some(client), Some(entry)) = (client, protocol(&name)) else { return };
             match (entry.check_op)(&op) {
-                Ok(()) => {
+                Ok(_) => {
                     actions.pop.set(None);
                     actions.act(Intervention::at(when, Action::Op { client, op: op.clone(), node: server }));
                 }

@@ -96,7 +96,7 @@ fn numbers(session: &dyn Session, node: NodeId) -> Vec<(&'static str, i64)> {
     let mut found: Map<&'static str, i64> = Map::new();
     let count = session.trace().lane(node).map_or(0, |lane| lane.messages.len());
     for seq in 1..=count.min(LOOKED_AT) as u32 {
-        for (name, value) in session.facts(MsgId::new(node, seq)) {
+        for (name, value) in session.simulation().facts(MsgId::new(node, seq)) {
             found.insert(name, value);
         }
     }
@@ -163,5 +163,5 @@ pub fn rewrite_rows(session: &dyn Session, id: MsgId, act: impl Fn(Action) + Clo
             act(Action::Rewrite { message: id, field: name.to_owned(), value });
         })
     };
-    session.facts(id).into_iter().map(field).collect()
+    session.simulation().facts(id).into_iter().map(field).collect()
 }

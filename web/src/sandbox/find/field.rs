@@ -59,5 +59,5 @@ fn has_requests(session: &dyn Session) -> bool {
     const LOOKED_AT: usize = 1_000;
     let trace = session.trace();
     trace.ops().next().is_some()
-        || trace.order().iter().take(LOOKED_AT).any(|&id| session.lasted(id).is_some())
+        || trace.order().iter().take(LOOKED_AT).any(|&id| session.spans().lasted(id).is_some())
 }

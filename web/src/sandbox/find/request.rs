@@ -39,7 +39,7 @@ pub fn Request(props: &RequestProps) -> Html {
             (share.took == most).then_some("most"),
             (props.pick == Some(pick)).then_some("picked")
         );
-        let failed = session.span(share.event).is_some_and(|span| span.failed);
+        let failed = session.spans().span(share.event).is_some_and(|span| span.failed);
         let whose = words::name(session.scenario(), share.event.node);
         let key = format!("{} {:?} {}", share.event, share.message, share.what);
         html! {

@@ -30,7 +30,7 @@ fn timers(session: &dyn Session, node: NodeId, now: Key) -> Vec<(TimerId, String
         _ => None,
     });
     let mut timers: Vec<_> = own.collect();
-    timers.sort_by_key(|&(id, _)| session.awaited(id).is_none());
+    timers.sort_by_key(|&(id, _)| session.simulation().awaited(id).is_none());
     timers.truncate(MAX_TIMERS);
     timers
 }

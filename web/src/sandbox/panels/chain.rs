@@ -17,7 +17,7 @@ const MAX_LISTED_CAUSES: usize = 12;
 /// Returns an event's cause. For a span in an imported trace, that is its parent span: the preceding event on the same
 /// host may belong to another request.
 pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
-    match session.span(id) {
+    match session.spans().span(id) {
         Some(span) if span.lasted.is_some() || span.parent.is_some() => span.parent,
         _ => session.trace().cause(id),
     }
@@ -65,7 +65,7 @@ pub fn chain(actions: &Actions, session: &dyn Session, scenario: &Scenario, id: 
 
 /// Explains the root of a chain: a fault, or an event that no other event caused.
 fn explain_root_cause(session: &dyn Session, scenario: &Scenario, id: EventId, is_fault: bool) -> String {
-    if session.lasted(id).is_some() {
+    if session.spans().lasted(id).is_some() {
         return "That is where the request begins.".to_owned();
     }
     match session.trace().event(id).map(|event| event.cause) {

@@ -17,7 +17,7 @@ use crate::state::run::Run;
 use crate::state::words;
 
 pub fn broken(session: &dyn Session, now: Key) -> usize {
-    let names = session.monitors();
+    let names = session.simulation().monitors();
     names.into_iter().filter(|name| first_violation(session, name, now).is_some()).count()
 }
 
@@ -45,7 +45,7 @@ pub fn checks(actions: &Actions, run: &Run, now: Key) -> Html {
             </li>
         }
     };
-    html! { <ul class="checks">{ for session.monitors().into_iter().map(row) }</ul> }
+    html! { <ul class="checks">{ for session.simulation().monitors().into_iter().map(row) }</ul> }
 }
 
 fn violated(actions: &Actions, run: &Run, violation: &Violation) -> Html {

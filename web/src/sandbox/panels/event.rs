@@ -125,7 +125,7 @@ fn span(actions: &Actions, run: &Run, id: EventId) -> Html {
         Button::new(sign, label, onclick).worded().html()
     };
     let request = request_of(&*session, id).filter(|&request| request != id);
-    let attributes = session.span(id).map(|span| span.attributes).unwrap_or_default();
+    let attributes = session.spans().span(id).map(|span| span.attributes).unwrap_or_default();
     let row = |(place, line): (usize, &str)| {
         let (key, value) = line.split_once('=').unwrap_or((line, ""));
         html! { <div key={place.to_string()}><dt>{ key }</dt><dd>{ value }</dd></div> }
@@ -255,7 +255,7 @@ fn consequences(
             (_, false) => "never fires".to_owned(),
         };
         let pick = if over == 0 { Pick::Event(id) } else { Pick::Event(event) };
-        Some((timer.to_string(), pick, format!("timer: {}", session.timer(timer).unwrap_or_default()), fate))
+        Some((timer.to_string(), pick, format!("timer: {}", session.simulation().timer(timer).unwrap_or_default()), fate))
     });
     let row = |(key, pick, what, fate): (String, Pick, String, String)| {
         html! {

@@ -65,7 +65,7 @@ fn Card(props: &CardProps) -> Html {
         Condition::Down => ("down", "is down"),
     };
     let colour = epoch::class_in(&*session, epoch).or_else(|| epoch::host_class(&*session, node));
-    let epoch_name = epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default();
+    let epoch_name = epoch.map(|epoch| session.simulation().epoch_name(epoch)).unwrap_or_default();
     let epoch = epoch.map(|epoch| epoch.to_string());
     let programmed = (is_program(session.scenario()) && !node.is_client()).then_some(node);
     let onmenu = Callback::from(move |event: MouseEvent| {

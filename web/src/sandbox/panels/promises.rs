@@ -24,7 +24,7 @@ pub struct Violated {
 fn excuse_html(violated: &Violated) -> Html {
     let session = violated.run.session();
     let text = session
-        .promises()
+        .simulation().promises()
         .and_then(|promises| of_invariant(&promises, session.scenario(), violated.invariant, violated.at));
     html! { <p class="excuse" hidden={text.is_none()}>{ text.unwrap_or_default() }</p> }
 }

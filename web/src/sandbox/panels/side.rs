@@ -268,7 +268,7 @@ fn checks(actions: &Actions, props: &SideProps) -> Html {
     let doc = &props.doc;
     let (broken, all) = {
         let session = doc.run.session();
-        (broken(&*session, doc.now), session.monitors().len())
+        (broken(&*session, doc.now), session.simulation().monitors().len())
     };
     let (word, class) = match (broken, all) {
         (_, 0) => ("none".to_owned(), "small"),

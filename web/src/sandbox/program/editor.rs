@@ -85,7 +85,7 @@ pub fn Editor(props: &EditorProps) -> Html {
 /// the program, so for a client's event, uses its cause: the server's event that answered.
 fn lines_of(session: &dyn Session, event: EventId) -> Option<(EventId, Vec<Mark>)> {
     let event = if event.node.is_client() { session.trace().cause(event)? } else { event };
-    Some((event, session.marks(event))).filter(|(_, marks)| !marks.is_empty())
+    Some((event, session.simulation().marks(event))).filter(|(_, marks)| !marks.is_empty())
 }
 
 fn describe_step(doc: &OpenDocument, event: EventId, marks: &[Mark]) -> String {
@@ -104,7 +104,7 @@ fn status(actions: &Actions, doc: &OpenDocument, props: &EditorProps) -> (Html, 
         let text = format!("Not run: {error}.{diagram}");
         return (html! { <p class="wrong">{ text }</p> }, program::line_in(error));
     }
-    if let Some(runaway) = doc.run.runaway() {
+    if let Some(runaway) = doc.run.simulation().runaway() {
         let text = format!("Stopped at {}: {runaway}.", words::clock(doc.run.reached()));
         return (html! { <p class="wrong">{ text }</p> }, None);
     }

@@ -39,7 +39,7 @@ pub fn spare_columns(width_px: f64) -> u8 {
 pub fn is_wanted(doc: &OpenDocument, view_state: &ViewState, is_cramped: bool, by_default: bool) -> bool {
     let is_listed = view_state.panels.iter().flatten().any(|name| name == PANEL);
     view_state.rule.unwrap_or(by_default || (is_listed && !is_cramped))
-        && doc.run.session().pseudocode().is_some()
+        && doc.run.session().simulation().pseudocode().is_some()
 }
 
 /// Whether the strip is shown by default. It is for a diagram of a single run, but not in a hosted sandbox, a lesson or

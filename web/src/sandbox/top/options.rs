@@ -109,7 +109,7 @@ fn story_tick(actions: &Actions) -> Option<Html> {
 }
 
 fn rule_tick(shown: &Options) -> Option<Html> {
-    shown.doc.run.session().pseudocode()?;
+    shown.doc.run.session().simulation().pseudocode()?;
     let (view_state, checked) =
         (shown.actions.view_state.clone(), shown.view_state.rule.unwrap_or_else(rule::is_shown));
     let onchange = move |event: Event| view_state.dispatch(ViewAction::Rule(Some(dom::ticked(&event))));

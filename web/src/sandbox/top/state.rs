@@ -21,7 +21,7 @@ pub fn StateChoice(props: &StateChoiceProps) -> Html {
     let actions = use_actions();
     let names = use_memo(props.run.clone(), |run| state_names(&*run.session()));
     let view = &props.view_state.view;
-    let legend = props.run.session().legend();
+    let legend = props.run.session().simulation().legend();
     let is_auto = props.view_state.sight == ViewKind::SpaceTime
         && actions.shown.plan().is_some_and(|plan| plan.0.view().has_auto_state());
     let chosen: Vec<String> = match &view.state {

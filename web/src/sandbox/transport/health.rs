@@ -73,7 +73,7 @@ impl Health {
 
 /// The number of invariants. A program that declares no properties has 0: its only monitor watches for exceptions.
 fn invariant_count(session: &dyn Session) -> usize {
-    match session.monitors().len() {
+    match session.simulation().monitors().len() {
         1 if is_program(session.scenario()) => 0,
         count => count,
     }

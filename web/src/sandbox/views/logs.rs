@@ -204,7 +204,7 @@ fn html_of_row(
 fn cell(actions: &Actions, doc: &OpenDocument, row: &LogRow, entry: &LogEntry, is_new: bool) -> Html {
     let item = &entry.item;
     let session = doc.run.session();
-    let epoch_name = item.epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default();
+    let epoch_name = item.epoch.map(|epoch| session.simulation().epoch_name(epoch)).unwrap_or_default();
     let known = if item.committed { "committed" } else { "not known to be committed" };
     let odd = if entry.conflicts { ", conflicts with the leader's log" } else { "" };
     let tooltip = format!(

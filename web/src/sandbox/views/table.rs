@@ -7,8 +7,9 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::utils::document;
 use lightcone_diagram::clock_words;
-use lightcone_diagram::table::{Filter, SORTS, events, is_error, sentence, sort_of};
+use lightcone_diagram::table::{Filter, SORTS, events, is_error, sort_of};
 use lightcone_diagram::text::brief;
+use lightcone_sim::words::sentence;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -99,7 +100,7 @@ pub fn Table(props: &ViewProps) -> Html {
         html! { <tr {key} class="gap" aria-hidden="true" ~style={format!("height: {}px", rows as f64 * height)} hidden={rows == 0}><td colspan={columns} /></tr> }
     };
     let row = |place: usize| Row { place, now: here, picked }.html(&actions, doc, rows.0[place]);
-    let lasts = session.trace().order().iter().take(LOOKED_AT).any(|&id| session.lasted(id).is_some());
+    let lasts = session.trace().order().iter().take(LOOKED_AT).any(|&id| session.spans().lasted(id).is_some());
     let in_sight = picked.filter(|place| (first..last).contains(place));
     let active = in_sight.map(|place| format!("row-{}", rows.0[place]));
     html! {
@@ -131,7 +132,7 @@ fn length_column(actions: &Actions, doc: &OpenDocument, rows: &Rows, order: &Use
     let onclick = Callback::from(move |_| {
         order.set(if is_sorted { Order::Time } else { Order::Length });
         if !is_sorted {
-            let longest = rows.0.iter().rev().max_by_key(|&&id| run.session().lasted(id)).copied();
+            let longest = rows.0.iter().rev().max_by_key(|&&id| run.session().spans().lasted(id)).copied();
             actions.pick.set(longest.map(Pick::Event));
         }
     });
@@ -182,7 +183,7 @@ fn use_rows(doc: &OpenDocument, filter: &Filter, search: &Search, order: Order) 
                 None => events(&*session, filter, *until, *known),
             };
             if *order == Order::Length {
-                rows.sort_by_key(|&id| Reverse(session.lasted(id)));
+                rows.sort_by_key(|&id| Reverse(session.spans().lasted(id)));
             }
             Rows(Rc::new(rows), *order)
         },
@@ -315,7 +316,7 @@ impl Row {
         let (is_now, is_picked) = (self.now == Some(self.place), self.picked == Some(self.place));
         let is_ahead = event.key > doc.now;
         let description = sentence(&*session, id, known_until(doc));
-        let span = session.span(id).unwrap_or_default();
+        let span = session.spans().span(id).unwrap_or_default();
         let last = match (span.lasted, event.lamport) {
             (Some(lasted), _) => brief(lasted),
             (None, 0) => "–".to_owned(),

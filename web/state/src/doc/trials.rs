@@ -46,7 +46,7 @@ impl OpenDocument {
 
         let event = EventId { node, index: message.fate.event };
         let state = |now| {
-            (session.node(node, now).map(|state| (state.status, state.view)), session.pictures(node, now))
+            (session.node(node, now).map(|state| (state.status, state.view)), session.simulation().pictures(node, now))
         };
         let is_silent = session.explain(event)?.effects.is_empty() && session.headlines(event).is_empty();
         Some(is_silent && state(self.now) == state(at?))
@@ -64,7 +64,7 @@ impl OpenDocument {
             return true;
         };
         run.run_until(Ns::s(5), SAMPLE);
-        run.trace().order().iter().any(|&id| run.reads_clock(id))
+        run.trace().order().iter().any(|&id| run.simulation().reads_clock(id))
     }
 
     /// Explains why the last change of a node's clock up to the playhead has no effect. `None` if it may have one.
@@ -86,7 +86,7 @@ impl OpenDocument {
         let events = (1..).zip(&session.trace().lane(node)?.events);
         let mut later = events.filter(|(_, event)| event.key.instant() >= (skew.at, skew.rank));
         if later
-            .any(|(index, event)| event.kind.is_activation() && session.reads_clock(EventId { node, index }))
+            .any(|(index, event)| event.kind.is_activation() && session.simulation().reads_clock(EventId { node, index }))
         {
             return None;
         }

@@ -91,7 +91,7 @@ fn the_crash_is_the_only_change_and_the_only_fault() {
         let session = reader.doc.run.session();
         let one = Predicate::Added(Bound { at_least: Some(1), at_most: Some(1) });
         assert!(Judge::new(&*session, &[]).holds(&one, end(&*session)));
-        let hazards = session.promises().unwrap().hazards(&reader.doc.scenario);
+        let hazards = session.simulation().promises().unwrap().hazards(&reader.doc.scenario);
         assert_eq!(
             [Hazard::Crash, Hazard::Delay, Hazard::Timer].map(|it| hazards.has(it)),
             [true, false, false]

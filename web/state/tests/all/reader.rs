@@ -140,7 +140,7 @@ impl Reader {
     /// Whether the run has invariants, and violates none.
     pub fn is_safe(&self) -> bool {
         let session = self.doc.run.session();
-        !session.monitors().is_empty() && session.trace().violations().is_empty()
+        !session.simulation().monitors().is_empty() && session.trace().violations().is_empty()
     }
 }
 

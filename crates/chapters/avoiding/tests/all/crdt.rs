@@ -273,7 +273,7 @@ fn a_write_counts_as_lost_only_if_it_loses_to_a_concurrent_one() {
     for (kind, lost) in [("last-writer-wins", 1), ("multi-value", 0)] {
         let scenario = with(with(quiet::<Crdt>(), "type", kind), "form", "operations");
         let story = play::<Crdt>(with_script(scenario, script.clone()));
-        let gauges = story.session().gauges(B, Key::end_of(Ns::s(1)));
+        let gauges = story.session().simulation().gauges(B, Key::end_of(Ns::s(1)));
         assert!(gauges.contains(&Gauge::level("lost writes", lost)), "{kind}: {gauges:?}");
     }
 }

@@ -26,7 +26,7 @@ use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Legend, Picture};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};

@@ -11,7 +11,7 @@ mod causal;
 use std::hash::{Hash, Hasher};
 
 use lightcone_kit::list::List;
-use lightcone_kit::params;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};

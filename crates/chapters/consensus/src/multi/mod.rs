@@ -70,7 +70,7 @@ use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Legend, Picture};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;

@@ -4,6 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
+use lightcone_kit::synod::Ballot;
 use itertools::Itertools;
 use lightcone_sim::call;
 

@@ -51,7 +51,7 @@ use lightcone_sim::call;
 use lightcone_sim::given::{Flaw, Given};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Legend, Picture};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;

@@ -17,7 +17,7 @@
 use std::sync::Arc;
 
 use lightcone_kit::quorum::{Vote, majority, reached_by};
-use lightcone_kit::replicated::{Command, Config, Index, Log, Members, Op, Refused, Request};
+use lightcone_kit::replicated::{Command, Config, Index, Log, Members, Op, Refused, Request, Term};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
@@ -140,7 +140,7 @@ impl Step<'_, '_> {
         }
     }
 
-    fn append_config(&mut self, config: Config, request: Arc<Request>, accepted: super::Term) {
+    fn append_config(&mut self, config: Config, request: Arc<Request>, accepted: Term) {
         self.ctx.report(Fact::ChangesMembers { config: &config });
         self.append_as_leader(Command::Members(Arc::new(Members { config, request, accepted })));
     }

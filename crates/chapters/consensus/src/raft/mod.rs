@@ -80,6 +80,7 @@ mod transfer;
 
 use std::sync::Arc;
 
+use lightcone_kit::replicated::{Command, Config, Entry, Index, Op, Ret, Term};
 use lightcone_kit::client::Caller;
 use lightcone_kit::hunted;
 use lightcone_sim::call;
@@ -87,7 +88,7 @@ use lightcone_sim::given::Given;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Legend, Picture};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;

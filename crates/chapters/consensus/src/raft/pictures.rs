@@ -1,14 +1,15 @@
 //! Pictures of a server's state: election timer, votes, replication, lease, store and log terms.
 
+use lightcone_kit::replicated::Index;
 use lightcone_kit::quorum::majority;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Deadline, Form, Item, Legend, Picture};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::protocol::{Words, Protocol};
 use lightcone_sim::time::Ns;
 
 use super::messages::Timer;
 use super::state::{Role, Server, Stable};
-use super::{Index, Raft, describe};
+use super::{Raft, describe};
 use crate::drawn;
 
 pub(super) const LEGEND: Legend = Legend {

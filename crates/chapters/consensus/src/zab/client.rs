@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use lightcone_kit::replicated;
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::replicated::{ApplyResult, Index, Request, Serial};
 use lightcone_sim::ids::NodeId;
@@ -11,7 +12,6 @@ use lightcone_sim::protocol::Ctx;
 use super::messages::{Answer, ClientRequest, Msg, Timer};
 use super::op::Op;
 use super::{Zab, first_server};
-use crate::raft;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
@@ -129,7 +129,7 @@ impl Caller<Zab> for Client {
 }
 
 pub(super) fn text(ask: &ClientRequest) -> String {
-    let text = |op: &raft::Op| op.short();
+    let text = |op: &replicated::Op| op.short();
     match ask {
         ClientRequest::Write(request) => text(&request.op),
         ClientRequest::Read(op) => text(op),

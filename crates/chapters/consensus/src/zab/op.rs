@@ -3,11 +3,12 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::raft;
+use lightcone_kit::replicated;
+
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    Store(raft::Op),
+    Store(replicated::Op),
     /// Waits until the client's server has delivered all committed operations.
     Sync,
 }
@@ -30,7 +31,7 @@ impl FromStr for Op {
         }
         match text.parse() {
             // Membership changes are not supported here.
-            Ok(raft::Op::Members(_) | raft::Op::LeaveJoint) => {
+            Ok(replicated::Op::Members(_) | replicated::Op::LeaveJoint) => {
                 Err("write `get x`, `put x 1`, `append x 1`, `cas x 1 2` or `sync`".to_owned())
             }
             op => op.map(Op::Store),

@@ -15,7 +15,7 @@ const B: NodeId = NodeId::server(1);
 const CLIENT: NodeId = NodeId::client(0);
 
 fn form(story: &Played, node: NodeId, ms: u64, name: &str) -> Option<Form> {
-    let pictures = story.session().pictures(node, Key::end_of(Ns::ms(ms)));
+    let pictures = story.session().simulation().pictures(node, Key::end_of(Ns::ms(ms)));
     pictures.into_iter().find(|picture| picture.name == name).map(|picture| picture.form)
 }
 

@@ -1,7 +1,6 @@
 //! Example scenarios.
 
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 

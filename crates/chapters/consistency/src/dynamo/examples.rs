@@ -2,7 +2,6 @@
 
 use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 

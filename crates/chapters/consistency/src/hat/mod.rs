@@ -24,7 +24,7 @@ use ecow::EcoString;
 use lightcone_kit::hunted;
 use lightcone_kit::params;
 use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::whole::Op;
+use lightcone_kit::txn::whole::{Op, Ret};
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::call;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};

@@ -2,7 +2,7 @@
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::illustration::{Form, Illustration, Interval, Intervals, Point, Replay, Row, Tone};
-use lightcone_sim::protocol::{LogItem, Protocol};
+use lightcone_sim::protocol::{Pictures, LogItem, Protocol};
 use lightcone_sim::trace::EventKind;
 
 use super::Kafka;

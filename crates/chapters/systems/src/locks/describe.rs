@@ -4,7 +4,7 @@ use lightcone_consensus::zab::Zab;
 use lightcone_kit::replicated::Op;
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{MsgView, Protocol, View};
+use lightcone_sim::protocol::{Words, MsgView, Protocol, View};
 
 use super::messages::CREATE;
 use super::{Msg, Stable, State};

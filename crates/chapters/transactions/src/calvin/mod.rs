@@ -31,7 +31,6 @@ use lightcone_kit::{hunted, waits};
 use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Legend;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::scenario::Scenario;

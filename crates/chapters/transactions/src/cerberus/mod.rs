@@ -25,7 +25,6 @@ use lightcone_kit::waits;
 use lightcone_kit::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Legend;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status, Weight};
 use lightcone_kit::txn::language::Op;

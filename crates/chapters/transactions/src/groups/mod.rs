@@ -23,7 +23,7 @@ use lightcone_kit::waits;
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::layer::InnerEffect;
-use lightcone_sim::protocol::{Ctx, Effect, Event, LogView, MsgView, Protocol, Rank, Status, Weight};
+use lightcone_sim::protocol::{Words, Ctx, Effect, Event, LogView, MsgView, Protocol, Rank, Status, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 

@@ -34,7 +34,7 @@ use lightcone_kit::{params, variants};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Legend, Picture};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};

@@ -91,7 +91,7 @@ fn nodes_with(run: &dyn Session, text: &str) -> Option<String> {
 /// `B recorded balance`: the items of the node's picture of that name.
 fn picture(run: &dyn Session, text: &str) -> Option<String> {
     let (node, name) = node_and_name(text)?;
-    match run.pictures(node, end(run)).into_iter().find(|picture| picture.name == name)?.form {
+    match run.simulation().pictures(node, end(run)).into_iter().find(|picture| picture.name == name)?.form {
         Form::Value(item) => Some(item.text),
         Form::Set(items) => Some(items.iter().map(|item| &item.text).join(", ")),
         _ => None,

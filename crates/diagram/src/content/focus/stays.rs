@@ -31,7 +31,7 @@ impl Search<'_> {
     pub fn paths(&self, calls: &Set<OpId>) -> BTreeMap<OpId, Vec<MsgId>> {
         let mut paths: BTreeMap<OpId, Vec<MsgId>> = BTreeMap::new();
         for (id, _) in self.trace.messages() {
-            if let Some(call) = self.session.call_of(id).filter(|call| calls.contains(call)) {
+            if let Some(call) = self.session.simulation().call_of(id).filter(|call| calls.contains(call)) {
                 paths.entry(call).or_default().push(id);
             }
         }
@@ -49,7 +49,7 @@ impl Search<'_> {
             let senders = path.iter().filter_map(|&id| self.trace.sender(id));
             let ends: Set<EventId> = senders.chain(arrivals.iter().copied()).collect();
             for end in ends.into_iter().filter(|end| !end.node.is_client()) {
-                let own = self.session.served(end).into_iter().filter(|served| served.call == Some(call));
+                let own = self.session.simulation().served(end).into_iter().filter(|served| served.call == Some(call));
                 stays.extend(own.filter_map(|served| self.stay(call, &arrivals, end, served)));
             }
         }

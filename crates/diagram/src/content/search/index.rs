@@ -11,7 +11,8 @@ use crate::content::search::motif::Motif;
 use crate::content::search::occurrences::occurrences;
 use crate::content::search::pattern;
 use crate::content::search::query::{Criterion, Query, Term, Trait};
-use crate::content::table::{SORTS, is_error, sentence};
+use crate::content::table::{SORTS, is_error};
+use lightcone_sim::words::sentence;
 
 /// The results of a query, in run order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +45,7 @@ impl Index {
         for &event in &events {
             push_lower(&mut text, &sentence(session, event, until));
             // Skip the random span ids, which would match searches such as `db` or `500` by chance.
-            let attributes = session.span(event).map(|span| span.attributes).unwrap_or_default().lines();
+            let attributes = session.spans().span(event).map(|span| span.attributes).unwrap_or_default().lines();
             for line in attributes
                 .filter(|line| !line.starts_with("span_id=") && !line.starts_with("parent_span_id="))
             {
@@ -161,7 +162,7 @@ impl Index {
 
     /// The duration of a span or a client's call.
     fn lasted(&self, session: &dyn Session, id: EventId) -> Option<Ns> {
-        session.lasted(id).or_else(|| self.request(session.trace(), id))
+        session.spans().lasted(id).or_else(|| self.request(session.trace(), id))
     }
 
     fn request(&self, trace: &Trace, id: EventId) -> Option<Ns> {

@@ -142,11 +142,11 @@ impl Cell {
 
 pub(super) fn log_piece(session: &dyn Session, item: &LogItem, changed: bool) -> Piece {
     let standing = if item.committed { Standing::Firm } else { Standing::Tentative };
-    let text = session.scenario().named_of_all(session.words_if_call(item.text.clone()));
+    let text = session.scenario().named_of_all(session.simulation().words_if_call(item.text.clone()));
 
     // In a run that is played by moves, the logs are short, so there is room to show each entry's term.
     let has_terms =
-        Ink::of_run(session.trace()).has(Ink::RIVALS) && session.legend().sentence("term").is_some();
+        Ink::of_run(session.trace()).has(Ink::RIVALS) && session.simulation().legend().sentence("term").is_some();
     let version = item.epoch.filter(|_| has_terms).map(|term| format!("t{term}")).unwrap_or_default();
     Piece::new(
         Sign::Chip(Item::new(text).version(version).standing(standing)),
@@ -163,7 +163,7 @@ pub(crate) fn cell(
     before: Option<&Picture>,
 ) -> Cell {
     let (scenario, before) = (session.scenario(), before.map(|before| &before.form));
-    let named = |text: &str| scenario.named_of_all(session.words_if_call(text.to_owned()));
+    let named = |text: &str| scenario.named_of_all(session.simulation().words_if_call(text.to_owned()));
     let colour = colour(session, (node, now), picture.epoch);
     let piece = |sign, changed| Piece::new(sign, colour, changed);
     let chip = |item: &Item, changed| {

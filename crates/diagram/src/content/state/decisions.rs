@@ -24,7 +24,7 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
     let (mut reached, mut open) = (Vec::new(), Vec::<(EventId, Picture)>::new());
     for &event in focus.events.iter().filter(|_| focus.events.len() <= MAX_REPLAYED_EVENTS) {
         let [before, own] = [event.index - 1, event.index]
-            .map(|count| session.pictures(event.node, after(session.trace(), event.node, count)));
+            .map(|count| session.simulation().pictures(event.node, after(session.trace(), event.node, count)));
         // Forget counts that the node has stopped showing.
         open.retain(|(at, count)| at.node != event.node || own.iter().any(|own| own.name == count.name));
         let is_elected = |count: &Picture| {
@@ -62,7 +62,7 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(E
             }
         }
     }
-    open.retain(|(at, count)| session.pictures(at.node, Key::end_of(end)).contains(count));
+    open.retain(|(at, count)| session.simulation().pictures(at.node, Key::end_of(end)).contains(count));
     reached.into_iter().chain(open).take(MAX_SHOWN_COUNTS).collect()
 }
 

@@ -119,7 +119,7 @@ pub(crate) fn after(trace: &Trace, node: NodeId, count: u32) -> Key {
 /// The protocol's pictures of a node after `count` of its events. Resolves timer countdowns to their deadlines.
 pub(crate) fn described(session: &dyn Session, node: NodeId, count: u32, with_log: bool) -> Vec<Picture> {
     let now = after(session.trace(), node, count);
-    let mut pictures = session.pictures(node, now);
+    let mut pictures = session.simulation().pictures(node, now);
     // Drop a client's empty sets, since its call is more informative.
     pictures.retain(|picture| {
         !node.is_client() || !matches!(&picture.form, Form::Set(items) if items.is_empty())
@@ -172,7 +172,7 @@ fn deadline_of(session: &dyn Session, event: EventId, timer: &str) -> Option<Dea
     (last.saturating_sub(TIMERS) + 1..=last).rev().find_map(|seq| {
         let id = TimerId { node, seq };
         let record = trace.timer(id).filter(|record| !(1..=event.index).contains(&record.over))?;
-        session.timer(id).filter(|text| *text == wanted)?;
+        session.simulation().timer(id).filter(|text| *text == wanted)?;
         let set = trace.lane(node)?.clock.monotonic(after(trace, node, record.event).at);
         Some(Deadline::Monotonic(Ns(record.deadline), Ns(record.deadline.saturating_sub(set))))
     })

@@ -93,7 +93,7 @@ impl Survey {
     /// Samples the pictures of the protocol's legend, or else the default ones. A picture of the legend gets its
     /// column even before a node has it.
     pub fn auto(session: &dyn Session, span: (Ns, Ns)) -> Survey {
-        let legend = session.legend();
+        let legend = session.simulation().legend();
         if legend.columns.is_empty() {
             return Survey::new(session, None, span);
         }

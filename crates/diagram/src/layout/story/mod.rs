@@ -552,6 +552,6 @@ fn is_idle_client(session: &dyn Session, node: NodeId, (from, now): (Key, Key)) 
     last.is_none_or(|last| {
         last.key < from
             && call.is_some_and(|call| call.returned.is_some_and(|index| index <= count))
-            && session.pictures(node, now).is_empty()
+            && session.simulation().pictures(node, now).is_empty()
     })
 }

@@ -109,7 +109,7 @@ impl Layout {
         if let Some(pictures) = known.get(&(node, index)) {
             return pictures.clone();
         }
-        let mut pictures = session.pictures(node, after(session.trace(), node, index));
+        let mut pictures = session.simulation().pictures(node, after(session.trace(), node, index));
         pictures.retain(|picture| self.tail.survey.spans.contains(&picture.name));
         known.get_or_insert((node, index), Rc::new(pictures)).clone()
     }

@@ -289,7 +289,7 @@ impl Collector<'_> {
                 None
             }
             (_, Cause::Timer(seq)) if self.layout.folds.focus.as_ref()?.timers.contains(&id) => {
-                self.session.timer(TimerId { node: id.node, seq })
+                self.session.simulation().timer(TimerId { node: id.node, seq })
             }
             _ => None,
         }
@@ -307,7 +307,7 @@ impl Collector<'_> {
         let before = view(earlier[..crash].last()?)?;
         let after = view(later.first()?)?;
 
-        let rules = self.session.pseudocode().unwrap_or_default();
+        let rules = self.session.simulation().pseudocode().unwrap_or_default();
         let is_reason = |name| rules.split_whitespace().any(|word| word.strip_prefix('?') == Some(name));
         let lost =
             before.fields.iter().filter(|it| !it.durable && is_reason(it.name) && !after.fields.contains(it));
@@ -553,7 +553,7 @@ impl Collector<'_> {
             let is_true = event.local.abs_diff(event.at().0 as i64) < Ns::ms(10).0;
             if is_true && (layout.is_board() || Skew::all(session.trace(), event.key).next().is_none())
                 || !decides(id)
-                || !self.session.reads_clock(id)
+                || !self.session.simulation().reads_clock(id)
             {
                 continue;
             }

@@ -9,7 +9,7 @@ use crate::layout::texts::{Collector, Need, Owner, Text, Topic};
 impl Collector<'_> {
     pub fn sketch_marks(&mut self) {
         self.verdicts();
-        for (number, annotation) in self.session.annotations().iter().enumerate() {
+        for (number, annotation) in self.session.sketch().annotations().iter().enumerate() {
             match annotation {
                 Annotation::Span { node, from, to, label } => {
                     let span = self.layout.lane_span(*node, (*from, *to));

@@ -222,7 +222,7 @@ impl Painter<'_> {
         put(NodeText::Name, &[&summary.name, &summary.name.replace(' ', "")], text * up.0, text * up.1);
         if let Some(status) = summary.status {
             let short = abbreviation(status.role);
-            let epoch = status.epoch.map(|epoch| self.session.epoch_name(epoch)).unwrap_or_default();
+            let epoch = status.epoch.map(|epoch| self.session.simulation().epoch_name(epoch)).unwrap_or_default();
             if size == DetailLevel::All {
                 put(NodeText::Role, &[status.role, &short], text * 0.4, text);
                 put(NodeText::Epoch, &[&epoch], text * 1.7, text * 1.05);

@@ -24,7 +24,7 @@ impl Painter<'_> {
     /// A node's (queue depth, busy workers). `None` if it is down or has no queue.
     pub(super) fn queue(&self, node: NodeId) -> Option<(usize, usize)> {
         self.session.trace().status(node, self.frame.now)?;
-        let gauges = self.session.gauges(node, self.frame.now);
+        let gauges = self.session.simulation().gauges(node, self.frame.now);
         let level = |name: &str| match gauges.iter().find(|gauge| gauge.name == name)?.reading {
             Reading::Level(level) => Some(level as usize),
             _ => None,

@@ -72,7 +72,7 @@ impl IllustrationView {
     /// # Errors
     /// If the run has no such illustration, or lacks an event of the cut.
     pub fn check(&self, session: &dyn Session) -> Result<(), String> {
-        if self.kind != Kind::Cut && session.illustration_kind() != Some(self.kind) {
+        if self.kind != Kind::Cut && session.simulation().illustration_kind() != Some(self.kind) {
             return Err(format!("this run of `{}` has no view `{self}`", session.scenario().protocol));
         }
         let missing = self.frontier.iter().find(|&&event| session.trace().event(event).is_none());
@@ -97,8 +97,8 @@ impl IllustrationView {
     }
 
     fn content(&self, session: &dyn Session, now: Key) -> Option<Illustration> {
-        let is_own = session.illustration_kind() == Some(self.kind) && *self == self.kind.into();
-        let own = is_own.then(|| session.illustrate(now)).flatten();
+        let is_own = session.simulation().illustration_kind() == Some(self.kind) && *self == self.kind.into();
+        let own = is_own.then(|| session.simulation().illustrate(now)).flatten();
         own.or_else(|| (self.kind == Kind::Cut).then(|| cut::judged(session, self, now)))
     }
 }

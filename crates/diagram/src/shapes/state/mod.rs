@@ -189,7 +189,7 @@ impl Layout {
         for block in &tail.blocks {
             let lines = name.rsplit_once(' ').filter(|_| width(name, 1.0) > room).unwrap_or((name, ""));
             signs.text("state-heading", (block + x, 0.9), Anchor::Start, lines.0).title =
-                session.legend().sentence(name).map(str::to_owned);
+                session.simulation().legend().sentence(name).map(str::to_owned);
             if !lines.1.is_empty() {
                 signs.text("state-heading", (block + x, 2.1), Anchor::Start, lines.1);
             } else if self.view.flow == Flow::LeftToRight || top > 2.5 {

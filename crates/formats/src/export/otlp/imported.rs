@@ -29,10 +29,10 @@ fn hex_id_attribute(span: &SpanView<'_>, key: &str, digits: usize) -> Option<Str
 impl Imported {
     /// Assigns ids to a run's events. `None` if the run has no imported spans.
     pub fn of(session: &dyn Session, until: Ns, ids: &Ids) -> Option<Imported> {
-        events(session, until).find_map(|(id, _)| session.span(id))?;
+        events(session, until).find_map(|(id, _)| session.spans().span(id))?;
         let (mut all, mut taken) = (BTreeMap::<EventId, (String, String)>::new(), BTreeSet::new());
         for (id, _) in events(session, until) {
-            let span = session.span(id).unwrap_or_default();
+            let span = session.spans().span(id).unwrap_or_default();
             let inherited = span.parent.and_then(|parent| all.get(&parent)).map(|(trace, _)| trace.clone());
             let trace = inherited.or_else(|| root_trace(session, id, ids)).unwrap_or_else(|| ids.trace(id));
             // In Zipkin, a client span and its server spans share an id. OTLP needs unique ids, so only the first span
@@ -45,7 +45,7 @@ impl Imported {
     }
 
     pub fn span(&self, session: &dyn Session, id: EventId, event: &EventRecord) -> Value {
-        let view = session.span(id).unwrap_or_default();
+        let view = session.spans().span(id).unwrap_or_default();
         let (trace_id, span_id) = &self.0[&id];
         let mut span = json!({
             "traceId": trace_id,
@@ -78,7 +78,7 @@ fn root_trace(session: &dyn Session, mut id: EventId, ids: &Ids) -> Option<Strin
     /// A damaged trace may have a cycle of parents.
     const MAX_DEPTH: usize = 1_000;
     for _ in 0..MAX_DEPTH {
-        let span = session.span(id)?;
+        let span = session.spans().span(id)?;
         match span.parent {
             Some(parent) => id = parent,
             None => return Some(hex_id_attribute(&span, "trace_id", 32).unwrap_or_else(|| ids.trace(id))),

@@ -138,7 +138,7 @@ impl Inquiry<'_> {
         };
         let is_result = |id| {
             receiver(self.trace, id) == Some(client)
-                && self.session.call_of(id).map_or_else(is_only_call, |own| own == call.id)
+                && self.session.simulation().call_of(id).map_or_else(is_only_call, |own| own == call.id)
         };
         self.concludes(step)
             && self.sent_at(step).any(is_result)
@@ -296,7 +296,7 @@ impl Inquiry<'_> {
             let place = headlines_at(self.trace, end)
                 .iter()
                 .position(|it| it.topic == topic && it.role == Role::End)?;
-            Some(self.named(self.session.phrases(end).get(place)?.title()))
+            Some(self.named(self.session.simulation().phrases(end).get(place)?.title()))
         });
 
         answer.events.extend(end);
@@ -371,9 +371,9 @@ impl Inquiry<'_> {
         let client = steps.first()?.node;
         let last = *steps.last().filter(|step| step.node == client)?;
         let own_timer = |item| match item {
-            PendingItem::Timer(id) if id.node == client && self.session.awaited(id).is_none() => self
+            PendingItem::Timer(id) if id.node == client && self.session.simulation().awaited(id).is_none() => self
                 .session
-                .timer(id)
+                .simulation().timer(id)
                 .filter(|_| self.trace.timer(id).is_some_and(|it| it.event == last.index)),
             _ => None,
         };

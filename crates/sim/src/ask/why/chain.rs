@@ -122,7 +122,7 @@ impl Inquiry<'_> {
     /// Whether the event is a real timeout: its timer was waiting for a message, and was not fired early as a fault.
     fn is_timeout(self, id: EventId) -> bool {
         let Some(Cause::Timer(seq)) = self.trace.event(id).map(|it| it.cause) else { return false };
-        self.session.awaited(TimerId { node: id.node, seq }).is_some()
+        self.session.simulation().awaited(TimerId { node: id.node, seq }).is_some()
             && words::earliness(self.session, id).is_none()
     }
 
@@ -138,7 +138,7 @@ impl Inquiry<'_> {
         let is_wrong =
             |&id: &EventId| self.key(id).and_then(|at| Skew::before(self.trace, node, at)).is_some();
         let readings =
-            steps.filter(|&id| (id == effect || self.concludes(id)) && self.session.reads_clock(id));
+            steps.filter(|&id| (id == effect || self.concludes(id)) && self.session.simulation().reads_clock(id));
         let step = readings.filter(is_wrong).min_by_key(|&id| input(self.trace, id).is_none())?;
 
         let at = self.key(step)?;

@@ -64,7 +64,7 @@ impl Inquiry<'_> {
     /// Names what made a violation possible: the rule that is off, or else the latest fault that no protocol tolerates
     /// for sure, on a node whose steps have led to the violation.
     fn add_root(self, answer: &mut Answer, violation: &Violation) {
-        if let Some(rule) = self.session.missing_rule(rules::variant(self.session.scenario())) {
+        if let Some(rule) = self.session.simulation().missing_rule(rules::variant(self.session.scenario())) {
             return answer.sentence += &format!(" The rule “{rule}” is off.");
         }
 

@@ -116,7 +116,7 @@ impl Inquiry<'_> {
     pub(super) fn is_refusal_by_label(self, id: MsgId) -> bool {
         let is_own_decision =
             |step| sent_in(self.trace, step, self.now).count() == 1 && self.note(step).is_some();
-        self.session.message(id).is_some_and(|it| self.session.legend().is_refusal(&it.label))
+        self.session.message(id).is_some_and(|it| self.session.simulation().legend().is_refusal(&it.label))
             && self.trace.sender(id).is_some_and(is_own_decision)
     }
 

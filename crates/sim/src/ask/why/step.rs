@@ -145,7 +145,7 @@ impl Inquiry<'_> {
         }
         headlines
             .iter()
-            .zip(self.session.phrases(step))
+            .zip(self.session.simulation().phrases(step))
             .filter_map(|(it, phrase)| it.rank.and(Some(phrase)))
             .collect()
     }
@@ -245,7 +245,7 @@ impl Inquiry<'_> {
     fn asking_step(self, step: EventId, last: Option<Exchange>) -> Option<EventId> {
         let start = step_start(self.trace, step);
         if let Cause::Timer(seq) = self.trace.event(start)?.cause {
-            self.session.awaited(TimerId { node: step.node, seq })?;
+            self.session.simulation().awaited(TimerId { node: step.node, seq })?;
             return self.trace.cause(start).filter(|&it| !self.only_replies(it));
         }
         self.trace.sender(last?.request?.id).filter(|&it| !self.only_replies(it))
@@ -277,7 +277,7 @@ impl Inquiry<'_> {
 
         let timer = || match self.trace.event(start)?.cause {
             Cause::Timer(seq) => {
-                Some(format!("its timer “{}” fired", self.session.timer(TimerId { node: step.node, seq })?))
+                Some(format!("its timer “{}” fired", self.session.simulation().timer(TimerId { node: step.node, seq })?))
             }
             _ => None,
         };

@@ -153,7 +153,7 @@ fn verdict(preview: &Result<Run, String>) -> Html {
         };
     }
     let first = |name: &str| violations.iter().find(|violation| violation.monitor == name);
-    let lines = session.monitors().into_iter().filter_map(first).map(|violation| {
+    let lines = session.simulation().monitors().into_iter().filter_map(first).map(|violation| {
         html! { <p class="given-bad"><strong>{ format!("Breaks “{}”: ", violation.monitor) }</strong>{ &violation.text }</p> }
     });
     lines.collect()

@@ -127,7 +127,7 @@ impl Table<'_> {
         if field == "term" {
             return session.node(server, now)?.status?.epoch;
         }
-        session.pictures(server, now).iter().find(|picture| picture.name == field)?.epoch
+        session.simulation().pictures(server, now).iter().find(|picture| picture.name == field)?.epoch
     }
 
     fn log(&self, server: NodeId) -> Vec<LogItem> {

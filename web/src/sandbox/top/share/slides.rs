@@ -120,7 +120,7 @@ pub fn Slides(props: &ShareProps) -> Html {
                 { list("A slide for", &PACES, *pace, Callback::from(move |name: String| set_pace.set(chosen(&PACES, &name)))) }
                 { list("Up to", &END_CHOICES, *is_whole, Callback::from(move |name: String| set_whole.set(chosen(&END_CHOICES, &name)))) }
             </div>
-            <label class="tick" hidden={session.pseudocode().is_none()}>
+            <label class="tick" hidden={session.simulation().pseudocode().is_none()}>
                 <input type="checkbox" checked={*has_rule} onchange={move |event: Event| set_rule.set(dom::ticked(&event))} />
                 <span>{ "With the rule that each event follows" }</span>
             </label>

@@ -103,6 +103,6 @@ fn the_commit_lag_counts_entries_that_lack_a_majority() {
     scenario.push(Ns::ms(400), Action::Crash { node: C });
     scenario.push(Ns::ms(500), op("put x 1", A));
     let story = lightcone_story::play::<Raft>(scenario);
-    let gauges = |ms| story.session().gauges(A, Key::end_of(Ns::ms(ms)));
+    let gauges = |ms| story.session().simulation().gauges(A, Key::end_of(Ns::ms(ms)));
     assert_eq!([gauges(450), gauges(600)], [0, 1].map(|lag| [Gauge::level("commit lag", lag)]));
 }
