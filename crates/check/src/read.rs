@@ -152,7 +152,7 @@ pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
 pub fn is_history(text: &str) -> bool {
     /// The number of leading bytes that are searched for an event.
     const HEAD: usize = 4_096;
-    let begin = text.trim_start_matches(|c: char| c == '\u{feff}' || c.is_whitespace());
+    let begin = text.trim_start();
     if !begin.starts_with(['{', '[', '(', '#', ';']) {
         // Search the whole text: a full log's first operation may come late.
         return etcd::has_operation(text) || text.contains("[jepsen test runner]");

@@ -211,7 +211,10 @@ pub(crate) fn is_program(file: &str) -> bool {
     }
     let mut head = [0; 128];
     let len = File::open(file).and_then(|mut file| file.read(&mut head)).unwrap_or(0);
-    lightcone_protocols::own::is_program_file(file, &String::from_utf8_lossy(&head[..len]))
+    lightcone_protocols::own::is_program_file(
+        file,
+        &lightcone_decode::text(&head[..len]).unwrap_or_default().text,
+    )
 }
 
 /// Returns the scenario in which to run a `.js` file. If the file names an exercise, this is the exercise's scenario.
@@ -336,7 +339,7 @@ fn parse_document(registry: &[ProtocolEntry], content: &str) -> Result<Draft, Fa
     if content.len() > link::MAX_FILE {
         return Err(link::BadLink::TooLarge(link::MAX_FILE).into());
     }
-    let content = content.trim_start_matches('\u{feff}').trim();
+    let content = content.trim();
     if content.is_empty() {
         return Failure::bad("this is empty. Expected a scenario in JSON, a link or a log");
     }

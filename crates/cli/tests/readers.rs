@@ -152,8 +152,7 @@ fn scenarios_links_and_labs() {
 #[test]
 fn long_inputs_of_one_shape_are_read_in_one_pass() {
     assert_eq!(import::unread(&"{".repeat(3_000_000)), "what is in braces is no vector clock");
-    let strays =
-        lightcone_decode::owned([&"é".as_bytes().repeat(9)[..], &[b'\n', 0xff].repeat(500_000)].concat());
+    let strays = lightcone_decode::owned(["\u{feff}".as_bytes(), &[b'\n', 0xff].repeat(500_000)].concat());
     assert!(strays.expect("a text").notes[0].starts_with("500000 bytes are no UTF-8"));
     let pair = "{\"ph\":\"i\",\"ts\":1},{\"ph\":\"f\",\"id\":1,\"ts\":0},";
     let read = import::open(Kind::Chrome, &format!("[{}]", pair.repeat(150_000)), None).expect("a trace");

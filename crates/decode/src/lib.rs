@@ -1,29 +1,30 @@
 //! Decodes arbitrary bytes as text.
 //!
 //! Files arrive in UTF-16 (PowerShell's `>`) or a legacy code page, with various line endings, and with terminal colour
-//! codes. All log and history parsers use this crate, so they all accept the same files. Start with `text` and
-//! `Decoder` in this file.
+//! codes. Every file that a user brings goes through [`Decoder`], mostly by way of [`text`], so parsers see none of this.
 //!
-//! - A byte order mark selects the encoding and is dropped.
-//! - If every second byte is 0, the file is read as UTF-16.
+//! - A byte order mark selects the encoding and is dropped. UTF-16 without one is refused, like any binary file.
 //! - A file that is not UTF-8 is read in the code page that `chardetng` guesses.
-//! - Stray bytes in a UTF-8 file become `�`.
+//! - Bytes that the encoding lacks become `�`.
 //! - `\r\n` becomes `\n`. So does a lone `\r`, if the file has no other line endings.
 //! - Terminal escape sequences are removed.
 //!
 //! [`Text::notes`] reports guessed encodings and lost bytes.
 
 mod encoding;
-mod escapes;
-mod lines;
 mod refused;
 
 use std::borrow::Cow;
 
+use anstream::adapter::strip_str;
+
 use crate::encoding::CharDecoder;
-use crate::escapes::Escapes;
-use crate::lines::Ends;
 pub use crate::refused::NotText;
+
+/// The number of bytes from which the encoding and the line endings are guessed.
+const SAMPLE_BYTES: usize = 1 << 16;
+const ESCAPE: char = '\u{1b}';
+const BOM: char = '\u{feff}';
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Text<'a> {
@@ -59,62 +60,69 @@ pub fn owned(bytes: Vec<u8>) -> Result<Text<'static>, NotText> {
     Ok(Text { text: text.into_owned().into(), notes })
 }
 
+/// Drops the byte order mark of a text that arrives as a string, and so does not pass [`text`]: from the clipboard, a
+/// field or a link.
+pub fn without_bom(text: &str) -> &str {
+    text.trim_start_matches(BOM)
+}
+
 /// Strips terminal escape sequences. Needed for strings from JSON, whose escaping hides them from [`text`].
 pub fn without_escapes(text: &str) -> Cow<'_, str> {
-    if !text.as_bytes().contains(&escapes::ESCAPE) {
+    if !text.contains(ESCAPE) {
         return text.into();
     }
-    Escapes::default().push(text.to_owned(), true).into()
+    // Strip line by line, so that a sequence without an end cannot swallow the rest of the file.
+    let strip = |line| if str::contains(line, ESCAPE) { strip_str(line).collect() } else { Cow::from(line) };
+    text.split('\n').map(strip).collect::<Vec<_>>().join("\n").into()
 }
 
 /// Returns the bytes as a string if they need no conversion.
 fn plain(bytes: &[u8]) -> Option<&str> {
-    let is_odd = [0, b'\r', escapes::ESCAPE].iter().any(|odd| bytes.contains(odd));
-    std::str::from_utf8(bytes).ok().filter(|text| !is_odd && !text.starts_with('\u{feff}'))
+    let is_odd = [0, b'\r', ESCAPE as u8].iter().any(|odd| bytes.contains(odd));
+    str::from_utf8(bytes).ok().filter(|text| !is_odd && !text.starts_with(BOM))
 }
 
-/// The number of leading bytes used to detect the encoding and the line endings.
-const HEAD: usize = 1 << 16;
-
 /// The streaming form of [`text`]. Chunks may be split at any byte.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub struct Decoder {
-    /// Input buffered until the encoding is detected.
-    head: Vec<u8>,
-    letters: Option<CharDecoder>,
-    ends: Ends,
-    escapes: Escapes,
+    /// Input that is held back, so that a sample follows every byte that is decoded.
+    bytes: Vec<u8>,
+    characters: CharDecoder,
+    /// The unfinished last line. It may end within `\r\n`, or within an escape sequence.
+    last_line: String,
+    /// Whether `\r` alone ends a line, as on old Macs. `None` before the first output.
+    is_mac: Option<bool>,
 }
 
 impl Decoder {
-    /// Decodes the next chunk. Output is held back until 64 kB have arrived or [`Decoder::finish`] is called.
+    /// Decodes the next chunk. Up to 128 kB are held back until [`Decoder::finish`] is called.
     pub fn push(&mut self, bytes: &[u8]) -> Result<String, NotText> {
-        if self.letters.is_some() {
-            return Ok(self.decode(bytes, false));
+        self.bytes.extend_from_slice(bytes);
+        if self.bytes.len() < 2 * SAMPLE_BYTES {
+            return Ok(String::new());
         }
-        self.head.extend_from_slice(bytes);
-        if self.head.len() < HEAD { Ok(String::new()) } else { self.begin(false) }
+        self.decode(self.bytes.len() - SAMPLE_BYTES, false)
     }
 
     pub fn finish(&mut self) -> Result<String, NotText> {
-        if self.letters.is_none() { self.begin(true) } else { Ok(self.decode(&[], true)) }
+        self.decode(self.bytes.len(), true)
     }
 
     pub fn notes(&self) -> Vec<String> {
-        self.letters.iter().flat_map(CharDecoder::notes).collect()
+        self.characters.notes()
     }
 
-    fn begin(&mut self, is_all: bool) -> Result<String, NotText> {
-        let head = std::mem::take(&mut self.head);
-        let (letters, mark) = CharDecoder::of(&head)?;
-        self.letters = Some(letters);
-        Ok(self.decode(&head[mark..], is_all))
-    }
+    fn decode(&mut self, length: usize, is_last: bool) -> Result<String, NotText> {
+        let decoded = self.characters.push(&self.bytes, length, is_last)?;
+        self.bytes.drain(..length);
 
-    fn decode(&mut self, bytes: &[u8], is_all: bool) -> String {
-        let Some(letters) = &mut self.letters else { return String::new() };
-        let text = letters.push(bytes, is_all);
-        let text = self.escapes.push(text, is_all);
-        self.ends.push(text, is_all)
+        let mut text = std::mem::take(&mut self.last_line) + &decoded;
+        let is_mac = *self.is_mac.get_or_insert_with(|| text.contains('\r') && !text.contains('\n'));
+        if !is_last && let Some(end) = text.rfind(if is_mac { '\r' } else { '\n' }) {
+            self.last_line = text.split_off(end + 1);
+        }
+
+        let text = without_escapes(&text).replace("\r\n", "\n");
+        Ok(if is_mac { text.replace('\r', "\n") } else { text })
     }
 }

@@ -23,12 +23,13 @@ const MAGIC_NUMBERS: [(&[u8], NotText); 6] = [
     (b"\x89PNG", NotText("this is a picture")),
 ];
 
-pub(crate) fn refuse(head: &[u8]) -> Option<NotText> {
+const BINARY: NotText =
+    NotText("this is no text, or it is UTF-16 without a byte order mark. Save a text as UTF-8");
+
+pub(crate) fn refuse(head: &[u8]) -> Result<(), NotText> {
     let known = MAGIC_NUMBERS.iter().find(|(magic, _)| head.starts_with(magic)).map(|&(_, why)| why);
     // Text may contain a few NULs where a program wrote an unfilled buffer.
     let zeros = head.iter().filter(|&&byte| byte == 0).count();
     let is_binary = zeros > 4 && zeros > head.len() / 100;
-    known.or_else(|| {
-        is_binary.then_some(NotText("this is no text: it holds the bytes of some program's own format"))
-    })
+    known.or(is_binary.then_some(BINARY)).map_or(Ok(()), Err)
 }

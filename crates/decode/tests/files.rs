@@ -32,8 +32,6 @@ fn a_text_in_another_encoding_reads_as_it_was_written() {
         marked.clone().into_bytes(),
         wide(&marked, u16::to_le_bytes),
         wide(&marked, u16::to_be_bytes),
-        wide(LOG, u16::to_le_bytes),
-        wide(LOG, u16::to_be_bytes),
         wide(&marked.replace('\n', "\r\n"), u16::to_le_bytes),
         LOG.replace('\n', "\r\n").into_bytes(),
         LOG.replace('\n', "\r").into_bytes(),
@@ -60,19 +58,23 @@ fn a_code_page_is_found_out_and_named() {
 }
 
 #[test]
+fn a_long_text_reads_the_same_wherever_its_chunks_end() {
+    let ascii = "\u{1b}[32mstarts\u{1b}[0m\r\n".repeat(10_000);
+    let clean = "starts\n".repeat(10_000) + LOG;
+    assert_eq!(read(&latin(&(ascii.clone() + LOG))).0, clean);
+    assert_eq!(read((ascii + LOG).replace("\r\n", "\r").replace('\n', "\r").as_bytes()).0, clean);
+
+    let marked = format!("\u{feff}{}", LOG.repeat(1_000));
+    assert_eq!(read(&wide(&marked, u16::to_le_bytes)).0, LOG.repeat(1_000));
+}
+
+#[test]
 fn a_stray_byte_is_shown_as_such_with_one_warning() {
-    let mut bytes = LOG.as_bytes().to_vec();
-    let at = LOG.find("für").expect("it is there") + 1;
-    bytes.splice(at..at + 2, [0xfc]);
-    let (text, notes) = read(&bytes);
-    assert_eq!(text, LOG.replace("für", "f�r"));
+    let (text, notes) = read(&LOG.as_bytes()[..LOG.find("für").expect("it is there") + 2]);
+    assert!(text.ends_with("hört davon, f�"), "{text}");
     assert_eq!(notes, ["a byte on line 6 is no UTF-8, and is shown as �"]);
-    // The stray byte may come before any valid non-ASCII character.
-    let at = LOG.find("hört").expect("it is there") + 1;
-    let mut bytes = LOG.as_bytes().to_vec();
-    bytes.splice(at..at + 2, [0xf6]);
-    assert_eq!(read(&bytes).0, LOG.replace("hört", "h�rt"));
-    let (text, notes) = read(b"one\n\xff\ntwo\n\xfe\xfe\n");
+
+    let (text, notes) = read(b"\xef\xbb\xbfone\n\xff\ntwo\n\xfe\xfe\n");
     assert_eq!(text, "one\n�\ntwo\n��\n");
     assert_eq!(notes, ["3 bytes are no UTF-8, the first on line 2; each is shown as �"]);
 }
@@ -83,8 +85,8 @@ fn colours_of_a_terminal_are_no_text() {
         ("\u{1b}[32msends\u{1b}[0m a vote\n", "sends a vote\n"),
         ("\u{1b}[1;38;5;196mred\u{1b}[m\u{1b}[K\n", "red\n"),
         ("\u{1b}]8;;http://a.example\u{1b}\\link\u{1b}]8;;\u{7}\n", "link\n"),
-        ("\u{1b}]title\u{1b}äone\n", "äone\n"),
-        ("\u{1b}(Bone\u{1b}=\u{1b}[ätwo\n", "oneätwo\n"),
+        ("\u{1b}]a title without an end\näone\n", "\näone\n"),
+        ("\u{1b}(Bone\t\u{1b}=ätwo\n", "one\tätwo\n"),
         ("ends with \u{1b}", "ends with "),
     ] {
         assert_eq!(read(copied.as_bytes()), (plain.to_owned(), Vec::new()), "{copied:?}");
@@ -104,5 +106,8 @@ fn what_holds_no_text_is_refused_with_the_reason() {
     let refused = |bytes: &[u8]| text(bytes).expect_err("no text").to_string();
     assert!(refused(b"PK\x03\x04\x14\0\0\0").contains("zip archive"));
     assert!(refused(&[7, 0, 0, 0, 9, 0, 0, 0, 1, 2, 3, 0, 0, 0, 0, 0]).contains("no text"));
+    for unmarked in [wide(LOG, u16::to_le_bytes), wide(LOG, u16::to_be_bytes)] {
+        assert!(refused(&unmarked).contains("UTF-16 without a byte order mark"));
+    }
     assert!(text(b"").expect("an empty one").text.is_empty());
 }

@@ -45,10 +45,10 @@ struct Scenario {
     protocol: String,
 }
 
-/// Normalizes invisible differences: a byte order mark, line endings, spaces around `+++`, and non-breaking spaces in
-/// indentation and heading markers. Line numbers are preserved.
+/// Normalizes invisible differences: line endings, spaces around `+++`, and non-breaking spaces in indentation and
+/// heading markers. Line numbers are preserved.
 pub(crate) fn tidied(text: &str) -> String {
-    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let mut tidy = String::with_capacity(text.len() + 1);
     for line in text.lines() {
         let line = if line.trim() == "+++" || line.trim().is_empty() { line.trim() } else { line };

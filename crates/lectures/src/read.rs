@@ -28,7 +28,7 @@ impl std::error::Error for BadLecture {}
 
 /// Detects a lecture file by its extension or its first line.
 pub fn is_lecture(name: &str, text: &str) -> bool {
-    let first = text.trim_start_matches('\u{feff}').lines().find(|line| !is_skipped(line)).map(first_word);
+    let first = text.lines().find(|line| !is_skipped(line)).map(first_word);
     name.to_lowercase().ends_with(".lecture")
         || first
             .is_some_and(|(word, rest)| word.eq_ignore_ascii_case("lecture") && rest.parse::<u32>().is_ok())
@@ -44,7 +44,7 @@ impl Lecture {
         if text.len() > MAX_BYTES {
             return Err(BadLecture { line: 1, text: "a lecture can have at most 1 MiB".to_owned() });
         }
-        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
         let mut lines = (1..).zip(text.lines()).peekable();
         let (mut title, mut items, mut numbers, mut is_empty) = (None, Vec::new(), Vec::new(), true);
         while let Some((number, line)) = lines.next() {

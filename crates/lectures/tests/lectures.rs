@@ -34,7 +34,7 @@ fn other_spellings_read_like_clean_ones() {
     let clean = lecture(
         "lecture 1\ntitle T\nlab raft/election 2-3\nlab raft/election 2\nrun #raft\nsketch\n  A -> B\n",
     );
-    let typed = "\u{feff}Title: T\r\n\r\n LAB\u{a0}Raft/Election steps 2 – 3 \rlab https://a.example/labs/#raft/election/2\n\
+    let typed = "Title: T\r\n\r\n LAB\u{a0}Raft/Election steps 2 – 3 \rlab https://a.example/labs/#raft/election/2\n\
                  # remark\nRun https://a.example/#raft\nSketch:\n\tA -> B";
     assert_eq!(lecture(typed), clean);
 }

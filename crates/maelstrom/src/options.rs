@@ -246,7 +246,9 @@ fn node_names(flags: &Flags) -> Result<Vec<String>, String> {
     }
     let file = match &flags.nodes_file {
         Some(path) => {
-            fs::read_to_string(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?
+            let unread = |why: String| format!("cannot read {}: {why}", path.display());
+            let bytes = fs::read(path).map_err(|error| unread(error.to_string()))?;
+            lightcone_decode::owned(bytes).map_err(|why| unread(why.to_string()))?.text.into_owned()
         }
         None => String::new(),
     };

@@ -47,7 +47,7 @@ pub fn is_program_file(name: &str, head: &str) -> bool {
 pub fn for_maelstrom(source: &str) -> String {
     let wrapper = include_str!("maelstrom.txt");
     // Node.js allows `#!` only in a file's first line.
-    let comment = if source.trim_start_matches('\u{feff}').starts_with("#!") { "// " } else { "" };
+    let comment = if lightcone_decode::without_bom(source).starts_with("#!") { "// " } else { "" };
     format!(
         "#!/usr/bin/env node\n\"use strict\";\n\nfunction program() {{\n{comment}{}\n}}\n\n{wrapper}\n{}",
         source.trim_end(),

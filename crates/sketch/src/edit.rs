@@ -229,7 +229,7 @@ fn change(text: &str, apply: impl FnOnce(&mut Sketch) -> Result<(), String>) -> 
     let read = |text: &str| Sketch::read(text).map_err(|bad| format!("mend the text first: {bad}"));
     let text = match foreign::has_diagram(text) {
         true => read(text)?.to_text(),
-        false => text.trim_start_matches('\u{feff}').to_owned(),
+        false => text.to_owned(),
     };
     let before = read(&text)?;
     let mut after = before.clone();

@@ -71,7 +71,10 @@ pub fn scenario(text: &str) -> Scenario {
 }
 
 pub fn text_of(scenario: &Scenario) -> &str {
-    scenario.params.get("text").and_then(|text| text.as_str()).unwrap_or_default()
+    // A saved sketch may hold the byte order mark with which it was pasted.
+    lightcone_decode::without_bom(
+        scenario.params.get("text").and_then(|text| text.as_str()).unwrap_or_default(),
+    )
 }
 
 /// Detects a sketch from a file's name and first bytes. The sketch may still have errors.
@@ -96,7 +99,7 @@ fn extension(name: &str) -> String {
 
 fn searched(text: &str) -> &str {
     let head = (0..=SEARCHED_BYTES.min(text.len())).rev().find_map(|end| text.get(..end));
-    head.unwrap_or_default().trim_start_matches('\u{feff}')
+    head.unwrap_or_default()
 }
 
 /// Derives the scenario's nodes, names, title and clocks from its text, and extends `until` if needed.

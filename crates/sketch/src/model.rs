@@ -186,7 +186,6 @@ impl Sketch {
     }
 
     pub(crate) fn with_timeline(text: &str) -> Result<(Sketch, Timeline), Remark> {
-        let text = text.trim_start_matches('\u{feff}');
         let mut sketch = foreign::read(text).unwrap_or_else(|| parse::read(text))?;
         if sketch.nodes.is_empty() {
             let text = "this sketch has no nodes. Write a message, such as `A -> B: hello`".to_owned();

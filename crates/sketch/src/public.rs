@@ -8,7 +8,7 @@ use crate::{foreign, parse};
 /// A text that draws the same sketch as `text`, and holds no words that are not drawn. Empty if `text` has an error.
 pub fn public_text(text: &str) -> String {
     let Ok(sketch) = Sketch::read(text) else { return String::new() };
-    typed_statements(text.trim_start_matches('\u{feff}')).unwrap_or_else(|| {
+    typed_statements(text).unwrap_or_else(|| {
         let hidden = if sketch.has_times { "" } else { "times hidden\n" };
         sketch.to_text() + hidden
     })

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::file::Blob;
 use gloo::utils::window;
-use lightcone_web::base::fetch::fetched;
+use lightcone_web::base::fetch::fetched_file;
 use lightcone_web::base::lazy;
 use lightcone_web::routes::lab::place::OPENED;
 use lightcone_web::state::storage::Store;
@@ -134,7 +134,7 @@ fn open_path(path: String, open: Callback<Opening>) {
         let missing = |why: String| Refused::Missing(format!("The lab {path} could not be opened: {why}."));
         let found = match same_origin_url(&path) {
             None => Err("labs must come from the same host as this page".to_owned()),
-            Some(address) => fetched(&address).await,
+            Some(address) => fetched_file(&address).await,
         };
         match found {
             Ok(text) => open_text(&path, &text, &open).await,

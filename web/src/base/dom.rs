@@ -36,7 +36,8 @@ fn field_value(target: Option<EventTarget>) -> String {
     if let Some(field) = target.dyn_ref::<HtmlSelectElement>() {
         return field.value();
     }
-    target.dyn_ref::<HtmlTextAreaElement>().map(HtmlTextAreaElement::value).unwrap_or_default()
+    let text = target.dyn_ref::<HtmlTextAreaElement>().map(HtmlTextAreaElement::value).unwrap_or_default();
+    lightcone_decode::without_bom(&text).to_owned()
 }
 
 pub fn has_focus(element: &HtmlElement) -> bool {

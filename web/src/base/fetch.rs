@@ -1,7 +1,7 @@
 //! Downloads the site's text files, and the checkers that some labs need.
 
 use gloo::utils::{document, window};
-use js_sys::{Reflect, global};
+use js_sys::{Reflect, Uint8Array, global};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{RequestCache, RequestInit, Response};
@@ -23,10 +23,26 @@ pub fn beside_labs(path: &str) -> String {
     format!("{}/{path}", folder.unwrap_or_default())
 }
 
-/// Downloads a text file that is not HTML.
+/// Downloads one of the site's own text files, which are UTF-8.
 pub async fn fetched(address: &str) -> Result<String, String> {
+    not_html(async |cache| fetch_text(address, cache).await).await
+}
+
+/// Downloads a user's text file, in any encoding.
+pub async fn fetched_file(address: &str) -> Result<String, String> {
+    not_html(async |cache| {
+        let buffer = respond(address, cache).await?.array_buffer().map_err(|_| SILENT)?;
+        let bytes = Uint8Array::new(&JsFuture::from(buffer).await.map_err(|_| SILENT)?).to_vec();
+        Ok(lightcone_decode::owned(bytes).map_err(|_| "it is no text")?.text.into_owned())
+    })
+    .await
+}
+
+async fn not_html(
+    fetch: impl AsyncFn(RequestCache) -> Result<String, &'static str>,
+) -> Result<String, String> {
     // Some hosts answer any address with a sign-in, or with their front page.
-    let file = async |cache| match fetch_text(address, cache).await? {
+    let file = async |cache| match fetch(cache).await? {
         text if text.trim_start().starts_with('<') => Err("its host sent a web page in its place"),
         text => Ok(text),
     };
@@ -39,15 +55,17 @@ pub async fn fetched(address: &str) -> Result<String, String> {
 }
 
 pub async fn fetch_text(address: &str, cache: RequestCache) -> Result<String, &'static str> {
+    let text = JsFuture::from(respond(address, cache).await?.text().map_err(|_| SILENT)?).await;
+    text.ok().and_then(|text| text.as_string()).ok_or(SILENT)
+}
+
+async fn respond(address: &str, cache: RequestCache) -> Result<Response, &'static str> {
     let options = RequestInit::new();
     options.set_cache(cache);
 
     let request = window().fetch_with_str_and_init(address, &options);
     let response = JsFuture::from(request).await.map_err(|_| SILENT)?;
-    let response =
-        response.dyn_into::<Response>().ok().filter(Response::ok).ok_or("there is no such file")?;
-    let text = JsFuture::from(response.text().map_err(|_| SILENT)?).await;
-    text.ok().and_then(|text| text.as_string()).ok_or(SILENT)
+    response.dyn_into::<Response>().ok().filter(Response::ok).ok_or("there is no such file")
 }
 
 /// Loads a lab's text from its file, or from the page itself in a single-file build.

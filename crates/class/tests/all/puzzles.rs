@@ -124,7 +124,8 @@ fn a_comment_at_the_end_of_a_line_changes_neither_the_puzzle_nor_its_key() {
 
 #[test]
 fn a_puzzle_reads_as_people_save_it() {
-    let typed = format!("\u{feff}{}", OWN.replace('\n', "\r\n"))
+    let typed = OWN
+        .replace('\n', "\r\n")
         .replace("\"election safety\"", "“election safety”")
         .replace("allow: time-outs, crashes", "Allow:  Timeouts and Crashes.");
     assert_eq!(solved_in(&typed, "B restarts; C times out"), Ok(Some(3)));

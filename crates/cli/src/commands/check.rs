@@ -88,10 +88,11 @@ fn open(bytes: &[u8], args: &CheckArgs) -> Result<Source, String> {
     }
 
     opened.map_err(|error| {
-        let other_kind = std::str::from_utf8(bytes)
+        let other_kind = log::text(&mut &*bytes)
             .ok()
+            .map(|decoded| decoded.text)
             .filter(|text| !read::is_history(text) || text.contains(":valid?"))
-            .and_then(foreign);
+            .and_then(|text| foreign(&text));
         other_kind.unwrap_or_else(|| error.to_string())
     })
 }

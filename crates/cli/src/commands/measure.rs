@@ -3,7 +3,6 @@
 mod compute;
 mod print;
 
-use std::fs;
 use std::path::Path;
 
 use lightcone_diagram::Theme;
@@ -172,9 +171,8 @@ fn quantities(names: &[impl AsRef<str>]) -> Result<Vec<Query>, Failure> {
 }
 
 fn read(text: &str) -> Result<Chart, Failure> {
-    let json =
-        if text.trim_start().starts_with('{') { Ok(text.to_owned()) } else { fs::read_to_string(text) };
-    let json = json.or_else(|error| Failure::bad(format!("cannot read {text}: {error}")))?;
+    let is_json = text.trim_start().starts_with('{');
+    let json = if is_json { text.to_owned() } else { super::program::read(Path::new(text))? };
     serde_json::from_str(&json).or_else(|error| Failure::bad(format!("--chart: {error}")))
 }
 

@@ -22,7 +22,8 @@ pub(super) fn run(
     if let lightcone_site::Files::Folder(source) = &page {
         names.iter().for_each(|name| files.protect(source.join(name)));
     }
-    let decks = decks.iter().map(|deck| text_of(deck, files)).collect::<Result<Vec<_>, _>>()?;
+    decks.iter().for_each(|deck| files.protect(deck));
+    let decks = decks.iter().map(|deck| super::program::read(deck)).collect::<Result<Vec<_>, _>>()?;
     check_folder(folder, &names, files)?;
 
     let has_figures = |lab: &str| decks.is_empty() || decks.iter().any(|deck| deck.contains(lab));
@@ -60,13 +61,4 @@ fn check_folder(folder: &Path, names: &[String], files: &Files) -> Result<(), Fa
     names.iter().try_for_each(|name| {
         files.check(&folder.join(name), |old| name != "index.html" || earlier::page_file(old))
     })
-}
-
-/// Reads a file of slides in order to search it for lab ids. The ids are ASCII, so dropping zero bytes is enough to
-/// find them in UTF-16 too.
-fn text_of(deck: &Path, files: &Files) -> Result<String, Failure> {
-    files.protect(deck);
-    let bytes =
-        fs::read(deck).or_else(|error| Failure::bad(format!("cannot read {}: {error}", deck.display())))?;
-    Ok(String::from_utf8_lossy(&bytes).replace('\0', ""))
 }

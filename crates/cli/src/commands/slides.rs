@@ -1,6 +1,5 @@
 //! The decks that `lightcone draw` and `lightcone lecture export` write.
 
-use std::fs;
 use std::io::Write;
 use std::path::Path;
 use std::rc::Rc;
@@ -146,8 +145,9 @@ fn given(flags: &[(&str, bool)]) -> String {
 /// Whether `name` is a lab of the course, or a Markdown file without a sequence diagram, which cannot be meant as a
 /// sketch.
 fn is_lab(name: &str) -> bool {
-    let has_no_sketch =
-        || fs::read_to_string(name).is_ok_and(|text| lightcone_sketch::diagrams(&text).is_empty());
+    let has_no_sketch = || {
+        super::program::read(Path::new(name)).is_ok_and(|text| lightcone_sketch::diagrams(&text).is_empty())
+    };
     lightcone_labs::find(name).is_some() || (has_ending(Path::new(name), "md") && has_no_sketch())
 }
 

@@ -7,7 +7,7 @@ use crate::text::{excerpt, one_line};
 ///
 /// Returns `None` for unknown files, and for scenarios (with or without comments), which most commands can open.
 pub fn foreign(text: &str) -> Option<String> {
-    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let text = text.trim_start();
     let head = head(text);
     let first = head.lines().next().unwrap_or_default().trim();
     if crate::link::is_commented_scenario(text) {

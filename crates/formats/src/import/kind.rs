@@ -35,7 +35,7 @@ impl Kind {
         if crate::link::is_commented_scenario(text) {
             return None;
         }
-        let text = text.trim_start_matches('\u{feff}').trim_start();
+        let text = text.trim_start();
         let head = head(text);
         // A line of a log may begin with a bracket as well: `[INFO] …`.
         let in_list = head.strip_prefix('[').map(str::trim_start);

@@ -34,7 +34,7 @@ pub(super) fn blanked(text: &str) -> Cow<'_, str> {
 
 /// Whether the text looks like a scenario or saved file with leading comments.
 pub fn is_commented_scenario(text: &str) -> bool {
-    let start = text.trim_start_matches('\u{feff}').trim_start();
+    let start = text.trim_start();
     let mut rest = start;
     while let Some(length) = leading_comment_length(rest) {
         rest = rest[length..].trim_start();

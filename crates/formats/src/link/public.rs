@@ -73,7 +73,7 @@ pub fn copy(scenario: &Scenario, names: &dyn Names) -> Scenario {
     if recorded::is_sketch(scenario)
         && let Some(Value::String(text)) = copy.params.get_mut("text")
     {
-        *text = names.public_sketch(text);
+        *text = names.public_sketch(lightcone_sketch::text_of(scenario));
     }
     copy
 }

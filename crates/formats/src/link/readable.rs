@@ -175,7 +175,8 @@ fn pairs(query: &str) -> Result<Vec<(String, String)>, BadLink> {
             let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
             let key = decode(key).ok_or_else(|| damaged(key))?;
             let value = decode(value).ok_or_else(|| damaged(value))?;
-            Ok((key, value))
+            let is_text = matches!(key.as_str(), "text" | "p.text");
+            Ok((key, if is_text { lightcone_decode::without_bom(&value).to_owned() } else { value }))
         })
         .collect::<Result<_, BadLink>>()?;
     let mut keys: Vec<&str> = pairs.iter().map(|(key, _)| key.as_str()).collect();

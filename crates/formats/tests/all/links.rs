@@ -119,6 +119,19 @@ fn only_a_newer_format_is_refused_and_is_told_so() {
 }
 
 #[test]
+fn a_text_that_was_saved_with_a_byte_order_mark_opens() {
+    let moves = |mark: &str| {
+        from_fragment(&format!("moves?text={mark}raft%0AA%20times%20out"), lightcone_protocols::all())
+    };
+    assert_eq!(moves("%EF%BB%BF").unwrap(), moves("").unwrap());
+
+    let sketch = lightcone_sketch::scenario("\u{feff}sketch 1\nA -> B: hi\n");
+    assert!((lightcone_sketch::ENTRY.start)(sketch.clone()).is_ok());
+    let copy = lightcone_formats::link::public::copy(&sketch, &lightcone_protocols::all());
+    assert!(lightcone_sketch::text_of(&copy).contains("hi"));
+}
+
+#[test]
 fn what_cannot_be_opened_is_refused_in_one_sentence() {
     let links = [
         "",

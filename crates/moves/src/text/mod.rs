@@ -143,7 +143,7 @@ impl<'a> Lines<'a> {
 
 /// A text's lines, whatever their ends.
 pub(crate) fn lines(text: &str) -> impl Iterator<Item = &str> {
-    text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.split('\r'))
+    text.lines().flat_map(|line| line.split('\r'))
 }
 
 /// Splits at line ends and semicolons. Leaves out comments, the fences of Markdown, and the marks of a list.

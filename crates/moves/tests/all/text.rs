@@ -19,7 +19,7 @@ fn letter_case_spaces_and_line_ends_do_not_matter() {
             text.replace('\n', "\r\n"),
             text.replace('\n', "\r"),
             text.replace(' ', " \t\u{a0}").replace('\'', "’"),
-            format!("\u{feff}# A comment\n\nmoves 1\n{}", text.replace('\n', ".  # why\n\n  ")),
+            format!("# A comment\n\nmoves 1\n{}", text.replace('\n', ".  # why\n\n  ")),
         ] {
             assert!(is_moves("", &variant, all()), "{variant}");
             assert_eq!(read(&variant), read(&text), "{variant}");

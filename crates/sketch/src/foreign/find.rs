@@ -23,7 +23,7 @@ pub(super) struct Block<'a> {
 }
 
 pub(super) fn blocks(text: &str) -> Vec<Block<'_>> {
-    let lines: Vec<&str> = text.trim_start_matches('\u{feff}').lines().collect();
+    let lines: Vec<&str> = text.lines().collect();
     let (mut blocks, mut next) = (Vec::new(), 0);
     let (mut opener, mut title, mut heading, mut has_prose) = ("", "", "", false);
     while let Some(&whole) = lines.get(next) {

@@ -78,7 +78,7 @@ fn errors_name_their_line_and_the_right_form() {
 #[test]
 fn other_spellings_mean_the_same() {
     let clean = written("nodes A, B\nclocks vector\nA -> B: hi\nA -x B\nA write x 1\nB read x nil\ncrash B");
-    let typed = "\u{feff}SKETCH 1\r\nNodes: A B\r\nClocks Vector\r\n\ta→b :\u{a0}hi \r\na-X b\r\nA Write(x, 1)\r\nb READ x = NIL\r\nCrash b";
+    let typed = "SKETCH 1\r\nNodes: A B\r\nClocks Vector\r\n\ta→b :\u{a0}hi \r\na-X b\r\nA Write(x, 1)\r\nb READ x = NIL\r\nCrash b";
     assert_eq!(written(typed), clean);
 }
 

@@ -57,6 +57,7 @@ pub fn use_paste(actions: &Actions) {
         let listener = EventListener::new(&document(), "paste", move |event| {
             let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
             let text = data.dyn_ref::<DataTransfer>().and_then(|data| data.get_data("text/plain").ok());
+            let text = text.map(|text| lightcone_decode::without_bom(&text).to_owned());
             let marks = ["sequenceDiagram", "@startuml", "sketch 1", " -> "];
             match text.filter(|_| !is_held("v") && !actions.config.is_hosted) {
                 Some(text) if marks.iter().any(|mark| text.contains(mark)) => {
