@@ -4,6 +4,7 @@
 use std::fmt::Write;
 
 use lightcone_diagram::escape_markup;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::AnyExercise;
 use crate::exercise::{Exercise, Form};
@@ -103,15 +104,11 @@ fn html(title: &str, versions: &[(u64, AnyExercise)], side: fn(u64) -> Side) -> 
 }
 
 pub fn data_url(svg: &str) -> String {
-    let mut url = "data:image/svg+xml;charset=utf-8,".to_owned();
-    for byte in svg.bytes() {
-        if byte.is_ascii_alphanumeric() || b" -./:=,;()".contains(&byte) {
-            url.push(char::from(byte));
-        } else {
-            let _ = write!(url, "%{byte:02X}");
-        }
-    }
-    url
+    #[rustfmt::skip]
+    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
+        .remove(b' ').remove(b'-').remove(b'.').remove(b'/').remove(b':')
+        .remove(b'=').remove(b',').remove(b';').remove(b'(').remove(b')');
+    format!("data:image/svg+xml;charset=utf-8,{}", utf8_percent_encode(svg, ENCODED))
 }
 
 fn text(page: &mut String, (x, y): (f64, f64), size: u32, words: &str) {

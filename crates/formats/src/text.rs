@@ -1,6 +1,7 @@
 //! Small pieces of text: one-line excerpts, exact times, percent-encoding.
 
 use lightcone_sim::time::Ns;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
 /// The maximum number of characters of input quoted in an error.
 const MAX_EXCERPT_CHARS: usize = 60;
@@ -42,32 +43,21 @@ pub(crate) fn exact_time(time: Ns) -> String {
     format!("{whole}.{}{unit}", fraction.trim_end_matches('0'))
 }
 
-/// Whether a byte needs no percent-encoding. Quotes and brackets would work in a URL, but break links in mail, chat and
-/// Markdown.
-fn is_plain(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || b"-._~:,@/".contains(&byte)
-}
+/// Quotes and brackets would work in a URL, but break links in mail, chat and Markdown.
+#[rustfmt::skip]
+const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b':').remove(b',').remove(b'@').remove(b'/');
 
 pub fn push_encoded(link: &mut String, text: &str) {
-    for &byte in text.as_bytes() {
-        if is_plain(byte) {
-            link.push(char::from(byte));
-        } else {
-            link.push('%');
-            for nibble in [byte >> 4, byte & 15] {
-                link.push(char::from(b"0123456789ABCDEF"[usize::from(nibble)]));
-            }
-        }
-    }
+    link.extend(utf8_percent_encode(text, ENCODED));
 }
 
+/// Refuses a `%` without two digits, which is the sign of a link that was cut short.
 pub fn decode(text: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        bytes.push(if byte == b'%' { nibble(rest.next()?)? << 4 | nibble(rest.next()?)? } else { byte });
-    }
-    String::from_utf8(bytes).ok()
+    let decoded = percent_decode_str(text).decode_utf8().ok()?;
+    // Each complete escape turns three bytes into one.
+    let is_whole = text.len() - decoded.len() == 2 * text.matches('%').count();
+    is_whole.then(|| decoded.into_owned())
 }
 
 pub(crate) fn to_hex(bytes: &[u8]) -> String {

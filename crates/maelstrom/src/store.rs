@@ -5,6 +5,8 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
+use time::OffsetDateTime;
+
 use crate::record::Workload;
 
 /// The start of our `index.html`. An existing file that starts differently is never overwritten.
@@ -61,20 +63,9 @@ fn timestamp(time: Duration) -> String {
 
 /// Formats a Unix time as in Jepsen's log, in UTC: `2023-02-22 17:15:00,123`.
 pub(crate) fn log_time(time: Duration) -> String {
-    let (mut days, seconds) = (time.as_secs() / 86_400, time.as_secs() % 86_400);
-    let (mut year, mut month) = (1970_u64, 1);
-    loop {
-        let length = match month {
-            2 if year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400)) => 29,
-            2 => 28,
-            4 | 6 | 9 | 11 => 30,
-            _ => 31,
-        };
-        let Some(rest) = days.checked_sub(length) else { break };
-        (days, year, month) = (rest, year + month / 12, month % 12 + 1);
-    }
-    let (day, hour, minute, second) = (days + 1, seconds / 3600, seconds / 60 % 60, seconds % 60);
-    format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02},{:03}", time.subsec_millis())
+    let time = OffsetDateTime::UNIX_EPOCH.saturating_add(time.try_into().unwrap_or(time::Duration::MAX));
+    let (hour, minute, second, milli) = time.to_hms_milli();
+    format!("{} {hour:02}:{minute:02}:{second:02},{milli:03}", time.date())
 }
 
 /// The time and the workload of each run, the oldest first.

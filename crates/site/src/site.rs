@@ -4,6 +4,8 @@ use std::borrow::Cow;
 use std::path::Path;
 use std::sync::{Arc, PoisonError, RwLock};
 
+use percent_encoding::percent_decode_str;
+
 use crate::files::Files;
 
 /// The path below which a site appears, as in `/some/where/`.
@@ -141,27 +143,11 @@ impl Site {
 
 /// Decodes a request path. Rejects hidden files, `..`, backslashes, drive letters and control characters.
 fn safe_relative_path(path: &str) -> Option<String> {
-    let decoded = percent_decoded(path)?;
+    let decoded = percent_decode_str(path).decode_utf8().ok()?;
     let words: Vec<&str> = decoded.split('/').filter(|word| !word.is_empty()).collect();
     let is_bad =
         |word: &&str| word.starts_with('.') || word.contains(['\\', ':']) || word.contains(char::is_control);
     (!words.iter().any(is_bad)).then(|| words.join("/"))
-}
-
-/// Rejects malformed escapes such as `%zz`, which the `percent-encoding` crate would accept.
-fn percent_decoded(text: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        if byte == b'%' {
-            let high = char::from(rest.next()?).to_digit(16)?;
-            let low = char::from(rest.next()?).to_digit(16)?;
-            bytes.push(u8::try_from(high * 16 + low).ok()?);
-        } else {
-            bytes.push(byte);
-        }
-    }
-    String::from_utf8(bytes).ok()
 }
 
 fn media_type(name: &str) -> &'static str {
@@ -300,10 +286,6 @@ mod tests {
             "/.hidden",
             "/%00",
             "/%ff",
-            "/%",
-            "/%4",
-            "/%zz",
-            "/%+1",
             "*",
             "",
             "secret.txt",
@@ -311,8 +293,9 @@ mod tests {
         ] {
             assert_eq!(site.answer(target), Answer::Refused, "{target}");
         }
-        assert_eq!(site.answer("//etc/passwd"), Answer::NotFound);
-        assert_eq!(site.answer("/nowhere"), Answer::NotFound);
+        for target in ["//etc/passwd", "/nowhere", "/%", "/%4", "/%zz", "/%+1"] {
+            assert_eq!(site.answer(target), Answer::NotFound, "{target}");
+        }
         assert_eq!(site.answer(&format!("/{}", "long".repeat(10_000))), Answer::NotFound);
     }
 

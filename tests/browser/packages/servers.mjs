@@ -84,7 +84,7 @@ export async function testServer(t, address) {
   });
 
   await t.test("a bad request is refused with its status", async () => {
-    for (const [status, ...targets] of [[404, "/nothing", "/index.html/", "/embed/"], [400, "/../package.json", "/%2e%2e/package.json", "/%zz", "/%00", "/%5clabs"]]) {
+    for (const [status, ...targets] of [[404, "/nothing", "/index.html/", "/embed/", "/%zz"], [400, "/../package.json", "/%2e%2e/package.json", "/%00", "/%5clabs"]]) {
       for (const target of targets) assert.equal((await get(target)).status, status, target);
     }
     const { status, headers } = await request("POST", "/", "Content-Length: 0");

@@ -3,6 +3,8 @@
 //! Each span is one JSON object with its own resource. Its times are in RFC 3339.
 
 use serde_json::{Value, json};
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
 
 pub(in crate::import) fn is_console(has_key: impl Fn(&str) -> bool) -> bool {
     has_key("context") && has_key("span_id") && has_key("start_time")
@@ -67,21 +69,5 @@ pub(super) fn pairs(attributes: &Value) -> Value {
 
 /// Nanoseconds since 1970 of a time such as `2023-09-25T12:42:06.177119576+02:00`.
 fn unix_ns(text: &str) -> Option<u64> {
-    let number = |text: &str, from: usize, to: usize| text.get(from..to)?.parse::<u16>().ok().map(i64::from);
-    let part = |from, to| number(text, from, to);
-    let rest = text.get(19..)?;
-    let (fraction, zone) = rest.split_at(rest.find(['Z', 'z', '+', '-']).unwrap_or(rest.len()));
-    let ns: u64 = format!("{:0<9.9}", fraction.trim_start_matches('.')).parse().ok()?;
-    let offset = match zone.chars().next() {
-        Some('+') => number(zone, 1, 3)? * 60 + number(zone, 4, 6)?,
-        Some('-') => -(number(zone, 1, 3)? * 60 + number(zone, 4, 6)?),
-        _ => 0,
-    };
-    // Years begin in March here, so that a leap day comes last.
-    let (year, month) = (part(0, 4)?, part(5, 7)?);
-    let (year, month) = if month < 3 { (year - 1, month + 9) } else { (year, month - 3) };
-    let days =
-        year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + part(8, 10)? - 719_469;
-    let seconds = ((days * 24 + part(11, 13)?) * 60 + part(14, 16)? - offset) * 60 + part(17, 19)?;
-    u64::try_from(seconds).ok()?.checked_mul(1_000_000_000)?.checked_add(ns)
+    OffsetDateTime::parse(text, &Rfc3339).ok()?.unix_timestamp_nanos().try_into().ok()
 }
