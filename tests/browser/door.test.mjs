@@ -70,17 +70,14 @@ test("the manual lists the guide and then the reference, and its links and pictu
   assert.deepEqual(links.filter((link) => !places.has(link)), []);
 });
 
-test("the address of a section that has moved opens it where it is", async (t) => {
+test("the address of a page that has moved opens it where it is", async (t) => {
   const { page, context } = await open(t, { url: "labs/#manual/gradebooks", routed: true });
   await context.route(/\?embed/, (route) => route.fulfill({ contentType: "text/html", body: "" }));
   await page.getByRole("heading", { name: "Marks for a gradebook" }).waitFor();
 
   for (const [route, selector] of [
     ["publishing/offline", "h3#manual-offline"],
-    ["labs/predicates", "h2#manual-predicates"],
-    ["labs/subjects", "h3#manual-subjects"],
     ["self-study", "h2#manual-work-through-a-lab"],
-    ["workbench/checks", "h2#manual-solve-an-exercise"],
     ["self-study/continue", "span#manual-continue"],
   ]) {
     await page.evaluate((route) => (location.hash = `#manual/${route}`), route);
@@ -92,7 +89,7 @@ test("the address of a section that has moved opens it where it is", async (t) =
 });
 
 test("the address of a page for contributors names its file, and the manual's search prefers the guide", async (t) => {
-  const { page } = await open(t, { url: "labs/#manual/performance/checkers" });
+  const { page } = await open(t, { url: "labs/#manual/performance" });
   await page.getByRole("alert").getByText("docs/contributing/performance.md").waitFor();
 
   await page.getByRole("searchbox", { name: "Find a topic" }).fill("homework");

@@ -4,9 +4,6 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Each line has a released page and its anchors. People may have links to them.
-const RELEASED: &str = include_str!("manual-addresses.txt");
-
 fn docs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
 }
@@ -69,27 +66,15 @@ fn leads_somewhere(page: &Path, link: &str) -> bool {
 }
 
 #[test]
-fn each_released_address_leads_to_a_section() {
-    let anchors: BTreeMap<_, _> = pages().into_iter().map(|(name, file)| (name, anchors(&file))).collect();
-    let exists = |(page, anchor): (&str, &str)| {
-        anchors.get(page).is_some_and(|all| anchor.is_empty() || all.iter().any(|other| other == anchor))
-    };
-
+fn each_former_page_leads_to_a_section() {
+    let pages = pages();
     let table = fs::read_to_string(docs().join("moved.txt")).unwrap();
-    let mut moved = BTreeMap::new();
     for line in table.lines().filter(|line| !line.starts_with('#')) {
         let (old, new) = line.split_once(' ').unwrap();
-        assert!(!exists(split_anchor(old)), "“{line}” hides a section");
-        assert!(exists(split_anchor(new)), "“{line}” leads nowhere");
-        moved.insert(split_anchor(old), split_anchor(new));
-    }
+        assert!(!pages.contains_key(old), "“{line}” hides a page");
 
-    for line in RELEASED.lines() {
-        let (page, released) = line.split_once(' ').unwrap();
-        let current_page = moved.get(&(page, "")).map_or(page, |(page, _)| page);
-        for anchor in released.split(' ').chain([""]) {
-            assert!(moved.contains_key(&(page, anchor)) || exists((current_page, anchor)), "{page}#{anchor}");
-        }
+        let (page, anchor) = split_anchor(new);
+        assert!(leads_somewhere(&pages[page], &format!("#{anchor}")), "“{line}” leads nowhere");
     }
 }
 

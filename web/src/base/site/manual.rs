@@ -143,16 +143,11 @@ impl Manual {
         self.for_contributors.iter().map(String::as_str).find(|path| page_name(path) == name)
     }
 
-    /// The page and section to which an address has moved. `docs/moved.txt` gives the rules.
+    /// The page and section to which the address of a former page leads. An address that names a section keeps it.
     pub fn moved_to<'a>(&'a self, name: &str, section: &'a str) -> Option<(&'a str, &'a str)> {
-        let target_of = |old: &str| {
-            let target = self.moved.lines().find_map(|line| line.strip_prefix(old)?.strip_prefix(' '))?;
-            Some(target.split_once('#').unwrap_or((target, "")))
-        };
-        if section.is_empty() {
-            return target_of(name);
-        }
-        target_of(&format!("{name}#{section}")).or_else(|| Some((target_of(name)?.0, section)))
+        let target = self.moved.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?;
+        let (page, start) = target.split_once('#').unwrap_or((target, ""));
+        Some((page, if section.is_empty() { start } else { section }))
     }
 
     /// Returns the sections that contain all of `words`. Those with all of them in their heading come first.
