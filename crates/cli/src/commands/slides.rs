@@ -47,8 +47,13 @@ pub(super) fn draw(
     let (maker, name) =
         (SlideMaker::new(registry, picture.theme, picture.address.as_deref()), &source.scenario);
     if is_lab(name) {
-        warn_if_run_is_meant(registry, source, streams.err)?;
-        refuse_scene_flags(picture)?;
+        if registry.iter().any(|entry| entry.name == name) {
+            writeln!(
+                streams.err,
+                "lightcone: {name} means the lab here. For a run of the protocol, write \"#{name}\""
+            )?;
+        }
+        refuse_flags_of_runs(source, picture)?;
         let lab = Rc::new(super::lab::open(registry, name, streams)?);
         let slides = maker.lab(name, &lab).or_else(|why| Failure::bad(format!("{name}: {why}")))?;
         write(&Deck::new(&lab.title, picture.theme, slides), &picture.output, streams)?;
@@ -89,34 +94,14 @@ pub(super) fn draw(
     Ok(simulation.conclude(streams.err)?)
 }
 
-/// Warns if the arguments of a lab's deck look as if the user wanted a run. Released versions accept them, so they are
-/// not refused.
-fn warn_if_run_is_meant(
-    registry: &[ProtocolEntry],
-    source: &SourceArgs,
-    err: &mut dyn Write,
-) -> Result<(), Failure> {
-    let name = &source.scenario;
-    if registry.iter().any(|entry| entry.name == name) {
-        writeln!(err, "lightcone: {name} means the lab here. For a run of the protocol, write \"#{name}\"")?;
-    }
-
-    let ignored = given(&[
+fn refuse_flags_of_runs(source: &SourceArgs, picture: &Picture) -> Result<(), Failure> {
+    let flags = [
         ("--moves", source.moves.is_some()),
         ("--nodes", source.nodes.is_some()),
         ("--seed", source.seed.is_some()),
         ("--until", source.until.is_some()),
         ("--transport", source.transport.is_some()),
         ("--set", !source.settings.is_empty()),
-    ]);
-    if !ignored.is_empty() {
-        writeln!(err, "lightcone: a lab sets up its own runs, and ignores {ignored}")?;
-    }
-    Ok(())
-}
-
-fn refuse_scene_flags(picture: &Picture) -> Result<(), Failure> {
-    let refused = given(&[
         ("--from", picture.from.is_some()),
         ("--to", picture.to.is_some()),
         ("--at", picture.at.is_some()),
@@ -129,17 +114,12 @@ fn refuse_scene_flags(picture: &Picture) -> Result<(), Failure> {
         ("--labels", picture.labels.is_some()),
         ("--ask", picture.ask.is_some()),
         ("--stamps", picture.stamps.is_some()),
-    ]);
-    if refused.is_empty() {
+    ];
+    let given: Vec<&str> = flags.iter().filter(|(_, is_given)| *is_given).map(|(flag, _)| *flag).collect();
+    if given.is_empty() {
         return Ok(());
     }
-    Failure::bad(format!("a lab chooses the scenes of its own slides. Leave out {refused}"))
-}
-
-/// Lists the flags that are given, with commas between them.
-fn given(flags: &[(&str, bool)]) -> String {
-    let names: Vec<&str> = flags.iter().filter(|(_, is_given)| *is_given).map(|(flag, _)| *flag).collect();
-    names.join(", ")
+    Failure::bad(format!("a lab chooses its own runs and scenes. Leave out {}", given.join(", ")))
 }
 
 /// Whether `name` is a lab of the course, or a Markdown file without a sequence diagram, which cannot be meant as a

@@ -181,10 +181,10 @@ fn a_lab_refuses_flags_that_choose_a_scene() {
 }
 
 #[test]
-fn a_lab_warns_of_flags_that_set_up_a_run() {
-    let file = TempFile::new("ignored.pptx", "");
+fn a_lab_refuses_flags_that_set_up_a_run() {
+    let file = TempFile::new("set-up.pptx", "");
     let said = lightcone(&["draw", "crdt/counters", "--seed", "4", "--until", "1s", "-o", file.path()]);
-    assert!(said.code == 0 && said.err.contains("ignores --seed, --until"), "{said:?}");
+    assert!(said.code == 2 && said.err.contains("Leave out --seed, --until"), "{said:?}");
 }
 
 #[test]
