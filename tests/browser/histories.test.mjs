@@ -156,7 +156,7 @@ test("a history opens as an array over many lines too, as an editor on Windows w
   await page.getByRole("dialog", { name: "History stale.json" }).getByText("3 operations of 2 clients").waitFor();
 });
 
-test("transactions that contradict each other in a circle show each step of it", async (t) => {
+test("transactions that contradict each other in a cycle show each step of it", async (t) => {
   const { page, shot } = await open(t, { url: "#raft", viewport: DESK });
   await ready(page);
   await drop(page, "skew.jsonl", SKEW);

@@ -3,7 +3,7 @@
 //! - **Actors** (Agha, *Actors*, 1985): a sender never waits. Its message stays in the receiver's mailbox until the
 //!   receiver takes it.
 //! - **Rendezvous** (Hoare, *Communicating Sequential Processes*, 1978): a sender waits until the receiver takes the
-//!   message. On a network that needs two messages. Processes that send to one another in a circle wait for ever.
+//!   message. On a network that needs two messages. Processes that send to one another in a cycle wait for ever.
 //! - **Channels as values** (Milner, Parrow and Walker, *A Calculus of Mobile Processes*, 1992): `send B C` gives B the
 //!   channel that C reads. After `receive x`, B can `send x hello`, though its program does not name C.
 //!
@@ -373,8 +373,8 @@ impl Monitor<Processes> for NoDeadlock {
             return;
         };
         self.is_broken = true;
-        let circle = blockers[..=last].iter().join(", which waits for ");
+        let cycle = blockers[..=last].iter().join(", which waits for ");
         let evidence = blockers[..last].iter().filter_map(|other| Some(self.processes.get(other)?.1));
-        report.violated(format!("{node} waits for {circle}."), evidence.collect_vec());
+        report.violated(format!("{node} waits for {cycle}."), evidence.collect_vec());
     }
 }

@@ -50,7 +50,7 @@ pub(super) struct Link {
 pub(super) enum Constraints {
     Nothing,
     /// A cycle of constraints, and all the calls needed to derive those constraints.
-    Circle(Vec<Link>, Vec<u32>),
+    Cycle(Vec<Link>, Vec<u32>),
     /// For each call and chain (a sequence of non-overlapping calls), the number of that chain's calls that must
     /// precede the call.
     Order(Vec<u32>),
@@ -228,8 +228,8 @@ impl Deduction {
                 return Constraints::Nothing;
             }
             budget.steps -= cost;
-            if let Err(circle) = self.sort() {
-                let all = self.reasons(&circle);
+            if let Err(cycle) = self.sort() {
+                let all = self.reasons(&cycle);
                 let call = |node: usize| self.nodes[node].call;
                 let link = |&(from, to, why, _): &DerivedEdge| {
                     let why = match why {
@@ -242,7 +242,7 @@ impl Deduction {
                     };
                     Link { from: call(from), to: call(to), why }
                 };
-                return Constraints::Circle(circle.iter().map(link).collect(), all);
+                return Constraints::Cycle(cycle.iter().map(link).collect(), all);
             }
             let mut links = self.next_links(calls);
             links.extend(self.fifo.links(&self.nodes, |one, other| self.is_before(one, other)));
@@ -294,10 +294,10 @@ impl Deduction {
                 }
             }
         }
-        if sorted == count { Ok(()) } else { Err(self.circle(&left)) }
+        if sorted == count { Ok(()) } else { Err(self.cycle(&left)) }
     }
 
-    fn circle(&self, left: &[usize]) -> Vec<DerivedEdge> {
+    fn cycle(&self, left: &[usize]) -> Vec<DerivedEdge> {
         // Every unsorted node has an unsorted predecessor, so walking backwards ends in a cycle.
         let mut start = left.iter().position(|&left| left > 0).unwrap_or(0);
         for _ in 0..self.nodes.len() {
@@ -332,8 +332,8 @@ impl Deduction {
     }
 
     /// Returns the calls on a cycle, and the calls from which its links were derived.
-    fn reasons(&self, circle: &[DerivedEdge]) -> Vec<u32> {
-        let mut open = circle.to_vec();
+    fn reasons(&self, cycle: &[DerivedEdge]) -> Vec<u32> {
+        let mut open = cycle.to_vec();
         let mut known = BTreeSet::new();
         let mut nodes = BTreeSet::new();
         while let Some((from, to, why, round)) = open.pop() {

@@ -41,7 +41,7 @@ impl Trial<'_> {
         let mut mine = Budget { steps: share, ..self.budget };
         let constraints = constraints(self.steps, self.calls, self.begin, required, &mut mine);
         let found = match constraints {
-            Constraints::Circle(..) => SearchResult::None,
+            Constraints::Cycle(..) => SearchResult::None,
             constraints => {
                 Search::new(self.steps, self.calls, self.begin, required).with(constraints).run(&mut mine)
             }
@@ -52,7 +52,7 @@ impl Trial<'_> {
 
     /// If the ordering constraints form a cycle, returns a mask of the required calls that cause it.
     fn core(&mut self, required: &[bool]) -> Option<Vec<bool>> {
-        let Constraints::Circle(_, reasons) =
+        let Constraints::Cycle(_, reasons) =
             constraints(self.steps, self.calls, self.begin, required, &mut self.budget)
         else {
             return None;
@@ -121,7 +121,7 @@ pub(super) struct Smallest {
     /// Indices into the calls, in invocation order.
     pub left: Vec<u32>,
     /// The cycle of ordering constraints among these calls. Empty if none was found.
-    pub circle: Vec<Link>,
+    pub cycle: Vec<Link>,
 }
 
 pub(super) fn smallest(
@@ -139,11 +139,11 @@ pub(super) fn smallest(
         required = core;
     }
     required = trial.shrink(required);
-    let circle = match constraints(trial.steps, calls, begin, &required, &mut whole.clone()) {
-        Constraints::Circle(circle, _) => circle,
+    let cycle = match constraints(trial.steps, calls, begin, &required, &mut whole.clone()) {
+        Constraints::Cycle(cycle, _) => cycle,
         _ => Vec::new(),
     };
-    Smallest { left: left(&required), circle }
+    Smallest { left: left(&required), cycle }
 }
 
 /// Looks for evidence that starts at an anchor (see the module docs), trying recent anchors first. Returns it only if
@@ -170,7 +170,7 @@ pub(super) fn anchored(
         if trial.is_impossible(&required) {
             let others = left(&trial.shrink(required)).into_iter().map(|at| places[at as usize]);
             let left: Vec<u32> = [anchor].into_iter().chain(others).collect();
-            return (left.len() <= plain.left.len().max(2)).then_some(Smallest { left, circle: Vec::new() });
+            return (left.len() <= plain.left.len().max(2)).then_some(Smallest { left, cycle: Vec::new() });
         }
         budget = trial.budget;
     }

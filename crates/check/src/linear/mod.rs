@@ -262,7 +262,7 @@ fn find(steps: &mut dyn Steps, calls: &[Call], begin: &[u32], budget: &mut Budge
         return found;
     }
     match constraints(steps, calls, begin, &required, budget) {
-        Constraints::Circle(..) => SearchResult::None,
+        Constraints::Cycle(..) => SearchResult::None,
         constraints => Search::new(steps, calls, begin, &required).with(constraints).run(budget),
     }
 }

@@ -36,7 +36,7 @@ pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, mo
         let key = operation(link.to).key.clone().filter(|_| link.why != Reason::Ended);
         Edge { from: place(link.from), to: place(link.to), relation, key, text }
     };
-    Evidence { anomaly, text, operations, cycle: smallest.circle.iter().map(edge).collect() }
+    Evidence { anomaly, text, operations, cycle: smallest.cycle.iter().map(edge).collect() }
 }
 
 /// An anomaly's name, and the sentence that describes it.

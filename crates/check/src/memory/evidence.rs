@@ -39,7 +39,7 @@ pub(super) fn of(
     let clash = ResolvedHistory::new(&registers, &sources, &mut meter)
         .and_then(|known| known.clash(rule, &mut meter));
     let clash = clash.ok().flatten().filter(|_| options.iter().all(|options| options.len() < 2));
-    let Some(Clash { pattern, circle, .. }) = clash else {
+    let Some(Clash { pattern, cycle, .. }) = clash else {
         let text = "A value was written more than once, and whichever of these writes each read saw, it does not fit.";
         return Evidence { anomaly: None, text: text.to_owned(), operations, cycle: Vec::new() };
     };
@@ -51,13 +51,13 @@ pub(super) fn of(
         };
         OrderEdge { from: place(step.from), to: place(step.to), why }
     };
-    let circle: Vec<OrderEdge> = normalize_cycle(circle).into_iter().map(to_place).collect();
-    let text = words.sum(rule, pattern, &circle, &operations);
+    let cycle: Vec<OrderEdge> = normalize_cycle(cycle).into_iter().map(to_place).collect();
+    let text = words.sum(rule, pattern, &cycle, &operations);
     Evidence {
         anomaly: pattern,
         text,
         operations,
-        cycle: circle.iter().map(|step| words.edge(step)).collect(),
+        cycle: cycle.iter().map(|step| words.edge(step)).collect(),
     }
 }
 
@@ -87,18 +87,18 @@ fn shrink_contradiction(registers: &Registers, rule: Rule, mut operations: BTree
 
 /// Rotates a cycle so that it ends with the edge that a wrong read result implies, and merges consecutive edges of
 /// session order.
-fn normalize_cycle(mut circle: Vec<OrderEdge>) -> Vec<OrderEdge> {
+fn normalize_cycle(mut cycle: Vec<OrderEdge>) -> Vec<OrderEdge> {
     let ends = |why: Reason| match why {
         Reason::Session => 0,
         Reason::Read | Reason::WroteAfter { .. } => 1,
         Reason::Seen { .. } => 2,
         Reason::Unwritten => 3,
     };
-    if let Some(last) = (0..circle.len()).max_by_key(|&at| ends(circle[at].why)) {
-        circle.rotate_left(last + 1);
+    if let Some(last) = (0..cycle.len()).max_by_key(|&at| ends(cycle[at].why)) {
+        cycle.rotate_left(last + 1);
     }
     let mut steps: Vec<OrderEdge> = Vec::new();
-    for step in circle {
+    for step in cycle {
         match steps.last_mut() {
             Some(last) if last.why == Reason::Session && step.why == Reason::Session => last.to = step.to,
             _ => steps.push(step),
@@ -204,16 +204,16 @@ impl OpFormatter<'_> {
         Edge { from, to, relation, key, text }
     }
 
-    fn sum(&self, rule: Rule, pattern: Option<&str>, circle: &[OrderEdge], operations: &[u32]) -> String {
-        let reader = circle.iter().find_map(|step| match step.why {
+    fn sum(&self, rule: Rule, pattern: Option<&str>, cycle: &[OrderEdge], operations: &[u32]) -> String {
+        let reader = cycle.iter().find_map(|step| match step.why {
             Reason::Seen { read, .. } => Some(read),
             Reason::Unwritten => Some(step.from),
             _ => None,
         });
         let who = reader.map_or("a client".to_owned(), |read| self.who(read));
-        let mut text = match (pattern, circle) {
+        let mut text = match (pattern, cycle) {
             (Some("CyclicCO"), _) => {
-                return "Each of these operations follows from the one before, in a circle: something was read before it was written.".to_owned();
+                return "Each of these operations follows from the one before, in a cycle: something was read before it was written.".to_owned();
             }
             (Some("CyclicCF"), _) => {
                 return "Clients saw writes in orders that contradict each other, so there is no one order of writes on which all of them could agree in the end.".to_owned();
@@ -223,7 +223,7 @@ impl OpFormatter<'_> {
                 let (writer, found) = (self.who(*to), self.value(*from));
                 if writer == who {
                     format!("{who} read {found} from {key} after it had written {value} to it.")
-                } else if circle.len() > 3 {
+                } else if cycle.len() > 3 {
                     format!(
                         "{who} saw the answer before the question: it knew what came after {writer} had written {value} to {key}, and still read {found} from {key}."
                     )
@@ -238,7 +238,7 @@ impl OpFormatter<'_> {
                 format!("{who} read {old} from {key} although it knew that {new} had been written after it.")
             }
             (_, _) if reader.is_none() => {
-                return "A client read something and then wrote, but the order of writes that follows from this goes round in a circle.".to_owned();
+                return "A client read something and then wrote, but the order of writes that follows from this has a cycle.".to_owned();
             }
             _ => format!("No order of the writes explains what {who} read."),
         };

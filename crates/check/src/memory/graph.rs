@@ -207,7 +207,7 @@ impl Graph {
     }
 
     /// Returns a cycle, if any. It is the shortest one if at most 64 nodes are on or after a cycle.
-    pub fn circle(&self, meter: &mut Meter) -> Result<Option<Vec<OrderEdge>>, Exhausted> {
+    pub fn cycle(&self, meter: &mut Meter) -> Result<Option<Vec<OrderEdge>>, Exhausted> {
         meter.spend(self.steps.len() + self.last.len())?;
         let (sorted, fine) = self.sorted();
         let left = &sorted[fine..];
@@ -225,11 +225,11 @@ impl Graph {
         let others = if left.len() <= 64 { left } else { &[] };
         let mut shortest: Option<Vec<OrderEdge>> = None;
         for &node in others.iter().chain([&node]) {
-            let circle = self.path(node, node, self.steps.len() as u32, meter)?;
+            let cycle = self.path(node, node, self.steps.len() as u32, meter)?;
             let is_shorter =
-                |circle: &Vec<OrderEdge>| shortest.as_ref().is_none_or(|known| circle.len() < known.len());
-            if let Some(circle) = circle.filter(is_shorter) {
-                shortest = Some(circle);
+                |cycle: &Vec<OrderEdge>| shortest.as_ref().is_none_or(|known| cycle.len() < known.len());
+            if let Some(cycle) = cycle.filter(is_shorter) {
+                shortest = Some(cycle);
             }
         }
         Ok(shortest)

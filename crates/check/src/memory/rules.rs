@@ -58,7 +58,7 @@ pub(super) struct Clash {
     /// The name of the violation in Bouajjani et al., such as `CyclicCO`. `None` if the model's violations have no
     /// names.
     pub pattern: Option<&'static str>,
-    pub circle: Vec<OrderEdge>,
+    pub cycle: Vec<OrderEdge>,
     pub operations: BTreeSet<u32>,
 }
 
@@ -66,16 +66,16 @@ impl Clash {
     fn new(
         pattern: Option<&'static str>,
         graph: &Graph,
-        circle: Vec<OrderEdge>,
+        cycle: Vec<OrderEdge>,
         meter: &mut Meter,
     ) -> Budgeted<Clash> {
-        let operations = graph.reasons(&circle, meter)?;
+        let operations = graph.reasons(&cycle, meter)?;
         let over = |step: OrderEdge| OrderEdge {
             from: graph.operation(step.from),
             to: graph.operation(step.to),
             ..step
         };
-        Ok(Clash { pattern, operations, circle: circle.into_iter().map(over).collect() })
+        Ok(Clash { pattern, operations, cycle: cycle.into_iter().map(over).collect() })
     }
 }
 
@@ -204,9 +204,9 @@ impl<'a> ResolvedHistory<'a> {
         meter: &mut Meter,
     ) -> Budgeted<Clash> {
         let from = if step.why == Reason::Unwritten { graph.sight(step.from) } else { step.from };
-        let mut circle = graph.path(step.to, from, graph.steps.len() as u32, meter)?.unwrap_or_default();
-        circle.push(step);
-        Clash::new(pattern, graph, circle, meter)
+        let mut cycle = graph.path(step.to, from, graph.steps.len() as u32, meter)?.unwrap_or_default();
+        cycle.push(step);
+        Clash::new(pattern, graph, cycle, meter)
     }
 
     /// Returns one example of each bad pattern of CC that occurs.
@@ -214,8 +214,8 @@ impl<'a> ResolvedHistory<'a> {
         let graph = self.happened_before(|_| true);
         let pasts = graph.pasts(meter)?;
         let mut found = BTreeMap::new();
-        if let Some(circle) = graph.circle(meter)? {
-            found.insert(0, Clash::new(Some("CyclicCO"), &graph, circle, meter)?);
+        if let Some(cycle) = graph.cycle(meter)? {
+            found.insert(0, Clash::new(Some("CyclicCO"), &graph, cycle, meter)?);
         }
         for (read, _) in self.registers.reads() {
             for step in self.orders(read, &graph, &pasts) {
@@ -241,8 +241,8 @@ impl<'a> ResolvedHistory<'a> {
         for step in orders {
             graph.add(step.from, step.to, step.why);
         }
-        let circle = graph.circle(meter)?;
-        circle.map(|circle| Clash::new(Some("CyclicCF"), &graph, circle, meter)).transpose()
+        let cycle = graph.cycle(meter)?;
+        cycle.map(|cycle| Clash::new(Some("CyclicCF"), &graph, cycle, meter)).transpose()
     }
 
     /// Looks for the patterns that CM forbids beyond CC.
@@ -285,7 +285,7 @@ impl<'a> ResolvedHistory<'a> {
         reads: &[u32],
         graph: &mut Graph,
         pasts: &mut Pasts,
-        [circle, unwritten]: [Option<&'static str>; 2],
+        [cyclic, unwritten]: [Option<&'static str>; 2],
         meter: &mut Meter,
     ) -> Budgeted<Option<Clash>> {
         let known = graph.steps.len();
@@ -307,7 +307,7 @@ impl<'a> ResolvedHistory<'a> {
                         return self.closes(step, graph, unwritten, meter).map(Some);
                     }
                     if pasts.has(step.from, step.to) {
-                        return self.closes(step, graph, circle, meter).map(Some);
+                        return self.closes(step, graph, cyclic, meter).map(Some);
                     }
                     if !pasts.has(step.to, step.from) {
                         is_new = true;
@@ -319,8 +319,8 @@ impl<'a> ResolvedHistory<'a> {
             is_new |= graph.settle(u32::MAX, looked, pasts, meter)?;
         }
         if graph.steps[known..].iter().any(|step| pasts.has(step.to, step.to)) {
-            let found = graph.circle(meter)?;
-            return found.map(|found| Clash::new(circle, graph, found, meter)).transpose();
+            let found = graph.cycle(meter)?;
+            return found.map(|found| Clash::new(cyclic, graph, found, meter)).transpose();
         }
         graph.forget(known, pasts);
         Ok(None)
@@ -328,8 +328,8 @@ impl<'a> ResolvedHistory<'a> {
 
     fn sessions(&self, guarantees: Guarantees, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         let graph = self.implied(guarantees);
-        if let Some(circle) = graph.circle(meter)? {
-            return Clash::new(None, &graph, circle, meter).map(Some);
+        if let Some(cycle) = graph.cycle(meter)? {
+            return Clash::new(None, &graph, cycle, meter).map(Some);
         }
         if !guarantees.monotonic_reads && !guarantees.read_your_writes {
             return Ok(None);
@@ -360,8 +360,8 @@ impl<'a> ResolvedHistory<'a> {
             }
             let Some(view) = view else { continue };
             meter.spend(view.steps.len())?;
-            if let Some(circle) = view.circle(meter)? {
-                return Clash::new(None, &view, circle, meter).map(Some);
+            if let Some(cycle) = view.cycle(meter)? {
+                return Clash::new(None, &view, cycle, meter).map(Some);
             }
         }
         Ok(None)

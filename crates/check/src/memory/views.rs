@@ -77,8 +77,8 @@ impl Views<'_> {
                 graph.add(from, choice.at, Reason::Read);
             }
         }
-        if let Some(circle) = graph.circle(meter)? {
-            return Ok(Some(self.blame(graph.reasons(&circle, meter)?, None)));
+        if let Some(cycle) = graph.cycle(meter)? {
+            return Ok(Some(self.blame(graph.reasons(&cycle, meter)?, None)));
         }
         let mut pasts = graph.pasts(meter)?;
         let mut first = 0;

@@ -35,7 +35,7 @@ impl Orders<'_> {
             }
         }
         // A cycle is known to exist, so fall back to an unbounded search.
-        let found = best.map(|(_, circle)| circle);
+        let found = best.map(|(_, cycle)| cycle);
         found.or_else(|| {
             let way =
                 Paths::new(&self.graph, leaving, u64::MAX).shortest(certainty.to, certainty.from, u32::MAX);
@@ -54,8 +54,8 @@ impl Orders<'_> {
     }
 
     /// Returns the shortest cycle among the `core` nodes that a bounded search finds.
-    pub(super) fn circle(&self, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
-        let mut best = any_circle(&self.graph, leaving, core);
+    pub(super) fn cycle(&self, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
+        let mut best = any_cycle(&self.graph, leaving, core);
         let mut starts: Vec<(i64, u32)> = Vec::new();
         for &node in core.iter().filter(|&&node| node < self.graph.real) {
             if self.commit(self.transaction(node)) == node {
@@ -81,7 +81,7 @@ impl Orders<'_> {
 }
 
 /// Follows arcs within `core` until a node repeats. Every node in `core` has a successor in it.
-fn any_circle(graph: &Graph, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
+fn any_cycle(graph: &Graph, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
     let mut way: Vec<Arc> = Vec::new();
     let mut met = vec![usize::MAX; graph.nodes as usize];
     let Some(&(mut node)) = core.first() else { return way };

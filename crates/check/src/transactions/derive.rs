@@ -27,9 +27,9 @@ impl Orders<'_> {
         loop {
             let leaving = self.graph.leaving();
             let sorted = self.graph.sorted(&leaving, &self.ranks);
-            let sorted = sorted.map_err(|core| Clash::Circle(self.circle(&leaving, &core)))?;
-            if let Some(circle) = self.closed(&leaving, &sorted) {
-                return Err(Clash::Circle(circle));
+            let sorted = sorted.map_err(|core| Clash::Cycle(self.cycle(&leaving, &core)))?;
+            if let Some(cycle) = self.closed(&leaving, &sorted) {
+                return Err(Clash::Cycle(cycle));
             }
             let mut open: Vec<usize> =
                 (0..self.pairs.len()).filter(|&pair| !self.pairs[pair].is_settled).collect();
@@ -68,7 +68,7 @@ impl Orders<'_> {
                     self.settled.push(pair);
                 }
                 (Some(arc), Some(opposite)) => {
-                    return Err(Clash::Circle(self.either(arc, opposite)));
+                    return Err(Clash::Cycle(self.either(arc, opposite)));
                 }
                 (Some(arc), None) => self.settle(pair, 1, self.reason(arc), Some(known)),
                 (None, Some(arc)) => self.settle(pair, 0, self.reason(arc), Some(known)),

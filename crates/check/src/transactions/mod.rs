@@ -144,7 +144,7 @@ enum Answer {
     /// A version order without a forbidden cycle exists. At `Level::Serial`, holds the serial order of the
     /// transactions.
     Holds(Vec<u32>),
-    Circle(Evidence),
+    Cycle(Evidence),
     Unknown(String),
 }
 
@@ -200,7 +200,7 @@ impl Checker<'_> {
         let this = (level, time);
         let checker = self.answers.iter().find(|&(&other, answer)| match answer {
             Answer::Holds(_) => implies(other, this),
-            Answer::Circle(_) => implies(this, other),
+            Answer::Cycle(_) => implies(this, other),
             Answer::Unknown(_) => false,
         });
         let answer = match checker {
@@ -209,7 +209,7 @@ impl Checker<'_> {
                 let strict = self.strict.take_if(|_| this == (Level::Serial, Time::Real));
                 match strict.unwrap_or_else(|| self.search(level, time)) {
                     SearchResult::Order(order) => Answer::Holds(order),
-                    SearchResult::Circle(circle) => Answer::Circle(self.evidence(level, time, &circle)),
+                    SearchResult::Cycle(cycle) => Answer::Cycle(self.evidence(level, time, &cycle)),
                     SearchResult::Unknown(why) => Answer::Unknown(why),
                 }
             }
@@ -234,7 +234,7 @@ impl Checker<'_> {
         match self.answers.get(&(level, time)) {
             Some(Answer::Holds(order)) if level == Level::Serial => Verdict::Holds(self.points(order)),
             Some(Answer::Holds(_)) => Verdict::Holds(Vec::new()),
-            Some(Answer::Circle(evidence)) => Verdict::Violated(evidence.clone()),
+            Some(Answer::Cycle(evidence)) => Verdict::Violated(evidence.clone()),
             Some(Answer::Unknown(why)) => Verdict::Unknown(why.clone()),
             None => Verdict::Unknown("nobody asked".to_owned()),
         }
@@ -250,12 +250,12 @@ impl Checker<'_> {
         order.iter().map(point).collect()
     }
 
-    fn evidence(&self, level: Level, time: Time, circle: &[Arc]) -> Evidence {
-        let mut cycle = edges(self.facts, level, circle);
+    fn evidence(&self, level: Level, time: Time, arcs: &[Arc]) -> Evidence {
+        let mut cycle = edges(self.facts, level, arcs);
         let first = cycle.iter().zip(0..).min_by_key(|(edge, _)| edge.from).map_or(0, |(_, place)| place);
         cycle.rotate_left(first);
         let is_assumed = |arc: &Arc| matches!(arc.why, Reason::Key { certainty: Certainty::Tried, .. });
-        let text = words::circle(self.facts, &cycle, circle.iter().any(is_assumed));
+        let text = words::cycle(self.facts, &cycle, arcs.iter().any(is_assumed));
         let mut operations: Vec<u32> = cycle.iter().map(|edge| edge.from).collect();
         operations.sort_unstable();
         operations.dedup();
@@ -303,19 +303,20 @@ impl Checker<'_> {
         let mut anomalies: Vec<&'static str> = self.facts.phenomena.keys().copied().collect();
         let cycles = || {
             self.answers.values().filter_map(|answer| match answer {
-                Answer::Circle(evidence) => Some(evidence),
+                Answer::Cycle(evidence) => Some(evidence),
                 _ => None,
             })
         };
         for classes in CLASSES {
             let mut met =
-                classes.iter().filter(|&&class| cycles().any(|circle| circle.anomaly == Some(class)));
+                classes.iter().filter(|&&class| cycles().any(|evidence| evidence.anomaly == Some(class)));
             anomalies.extend(met.next());
         }
         let is = |anomaly, shape: fn(&[Edge]) -> bool| {
-            cycles().any(|circle| circle.anomaly == Some(anomaly) && shape(&circle.cycle))
+            cycles().any(|evidence| evidence.anomaly == Some(anomaly) && shape(&evidence.cycle))
         };
-        let has_phantom = cycles().flat_map(|circle| &circle.cycle).any(|edge| self.facts.is_phantom(edge));
+        let has_phantom =
+            cycles().flat_map(|evidence| &evidence.cycle).any(|edge| self.facts.is_phantom(edge));
         anomalies.extend((has_phantom && !anomalies.contains(&"phantom")).then_some("phantom"));
         anomalies.extend(is("G2-item", words::is_write_skew).then_some("write-skew"));
         anomalies.extend(is("G-nonadjacent", words::is_long_fork).then_some("long-fork"));
@@ -349,13 +350,13 @@ const LEVELS: [Level; 5] = [Level::Writes, Level::Committed, Level::View, Level:
 const TIMES: [Time; 3] = [Time::None, Time::Session, Time::Real];
 
 /// Converts a cycle to edges between transactions, skipping the auxiliary time nodes.
-fn edges(facts: &Facts<'_>, level: Level, circle: &[Arc]) -> Vec<Edge> {
+fn edges(facts: &Facts<'_>, level: Level, cycle: &[Arc]) -> Vec<Edge> {
     let nodes = if is_split(level) { 2 } else { 1 };
     let real = facts.steps.len() as u32 * nodes;
-    let first = circle.iter().position(|arc| arc.from < real).unwrap_or(0);
+    let first = cycle.iter().position(|arc| arc.from < real).unwrap_or(0);
     let mut edges = Vec::new();
     let mut from = 0;
-    for arc in circle[first..].iter().chain(&circle[..first]) {
+    for arc in cycle[first..].iter().chain(&cycle[..first]) {
         if arc.from < real {
             from = arc.from / nodes;
         }

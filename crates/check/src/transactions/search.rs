@@ -21,7 +21,7 @@ pub(super) enum SearchResult {
     /// A valid commit order of the transactions.
     Order(Vec<u32>),
     /// No valid order exists. If several orders were tried, this cycle is an example from one of them.
-    Circle(Vec<Arc>),
+    Cycle(Vec<Arc>),
     /// The budget ran out. Holds the message.
     Unknown(String),
 }
@@ -38,7 +38,7 @@ struct Decision {
 }
 
 pub(super) enum Clash {
-    Circle(Vec<Arc>),
+    Cycle(Vec<Arc>),
     OutOfBudget(String),
 }
 
@@ -50,7 +50,7 @@ impl Orders<'_> {
 
     pub fn search(mut self, time: Time) -> SearchResult {
         match self.find(time) {
-            SearchResult::Circle(circle) => SearchResult::Circle(self.missing(circle)),
+            SearchResult::Cycle(cycle) => SearchResult::Cycle(self.missing(cycle)),
             found => found,
         }
     }
@@ -58,16 +58,16 @@ impl Orders<'_> {
     /// Restates a cycle from the point of view of a reading transaction, if the cycle has no anti-dependency and relies
     /// on a write order inferred from that transaction's read. The new cycle shows the transaction missing a write that
     /// is visible to it, which matches both the anomaly's name and the client's observation.
-    fn missing(&self, circle: Vec<Arc>) -> Vec<Arc> {
+    fn missing(&self, cycle: Vec<Arc>) -> Vec<Arc> {
         let is_missed = |arc: &Arc| matches!(arc.why, Reason::Key { relation: Relation::ReadWrite, .. });
-        let mut concluded = circle.iter().filter_map(|arc| match arc.why {
+        let mut concluded = cycle.iter().filter_map(|arc| match arc.why {
             Reason::Key { key, certainty: Certainty::Read(reader), .. } => {
                 Some((key, self.transaction(arc.from), reader))
             }
             _ => None,
         });
-        let Some((key, writer, reader)) = concluded.next().filter(|_| !circle.iter().any(is_missed)) else {
-            return circle;
+        let Some((key, writer, reader)) = concluded.next().filter(|_| !cycle.iter().any(is_missed)) else {
+            return cycle;
         };
         // If the cycle has further inferred arcs, the order of the two writes is only an assumption.
         let certainty = if concluded.next().is_some() { Certainty::Tried } else { Certainty::Seen };
@@ -79,7 +79,7 @@ impl Orders<'_> {
         let leaving = observed.leaving();
         let (start, commit) = (self.start(reader), self.commit(writer));
         let Some((_, way)) = Paths::new(&observed, &leaving, WORK).shortest(commit, start, u32::MAX) else {
-            return circle;
+            return cycle;
         };
         let why = Reason::Key { relation: Relation::ReadWrite, key, certainty };
         [Arc { from: start, to: commit, why }].into_iter().chain(way).collect()
@@ -91,12 +91,12 @@ impl Orders<'_> {
         }
         let example = match self.guess() {
             Ok(order) => return SearchResult::Order(order),
-            Err(circle) => circle,
+            Err(cycle) => cycle,
         };
         if self.needs_pairs() && !self.pair() {
             // There are too many pairs to search, but the observed dependencies may already form a cycle.
-            if let Err(Clash::Circle(circle)) = self.derive() {
-                return SearchResult::Circle(circle);
+            if let Err(Clash::Cycle(cycle)) = self.derive() {
+                return SearchResult::Cycle(cycle);
             }
             let bytes = words::number(self.budget.bytes);
             return SearchResult::Unknown(format!(
@@ -112,11 +112,11 @@ impl Orders<'_> {
             }
             let clash = match self.derive() {
                 Err(Clash::OutOfBudget(why)) => return SearchResult::Unknown(why),
-                Err(Clash::Circle(circle)) => circle,
+                Err(Clash::Cycle(cycle)) => cycle,
                 Ok(()) => match self.guess() {
                     Ok(order) => return SearchResult::Order(order),
-                    Err(circle) => match self.open(&circle) {
-                        None => circle,
+                    Err(cycle) => match self.open(&cycle) {
+                        None => cycle,
                         Some((pair, first)) => {
                             // The guessed order led to a cycle, so try the opposite first.
                             self.attempt(&mut tries, pair, 1 - first, false);
@@ -126,10 +126,10 @@ impl Orders<'_> {
                 },
             };
             if tries.is_empty() {
-                return SearchResult::Circle(clash);
+                return SearchResult::Cycle(clash);
             }
             if !self.back(&mut tries) {
-                return SearchResult::Circle(example);
+                return SearchResult::Cycle(example);
             }
         }
     }
@@ -137,7 +137,7 @@ impl Orders<'_> {
     /// Tentatively orders all versions by the natural commit order. Returns that order, or a cycle that it causes.
     fn guess(&mut self) -> Result<Vec<u32>, Vec<Arc>> {
         let leaving = self.graph.leaving();
-        let sorted = self.graph.sorted(&leaving, &self.ranks).map_err(|core| self.circle(&leaving, &core))?;
+        let sorted = self.graph.sorted(&leaving, &self.ranks).map_err(|core| self.cycle(&leaving, &core))?;
         if !self.needs_pairs() {
             return Ok(self.commits(&sorted));
         }
@@ -145,9 +145,9 @@ impl Orders<'_> {
         self.arrange(&self.schedule(&leaving));
         let leaving = self.graph.leaving();
         let found = match self.graph.sorted(&leaving, &self.ranks) {
-            Err(core) => Err(self.circle(&leaving, &core)),
+            Err(core) => Err(self.cycle(&leaving, &core)),
             Ok(sorted) => match self.closed(&leaving, &sorted) {
-                Some(circle) => Err(circle),
+                Some(cycle) => Err(cycle),
                 None => Ok(self.commits(&sorted)),
             },
         };
@@ -202,14 +202,14 @@ impl Orders<'_> {
     }
 
     /// Returns an unsettled pair that a cycle depends on, and the index of the writer that the cycle puts first.
-    fn open(&self, circle: &[Arc]) -> Option<(usize, usize)> {
+    fn open(&self, cycle: &[Arc]) -> Option<(usize, usize)> {
         let find = |key: u32, first: u32, second: u32| {
             let writers = [first.min(second), first.max(second)];
             let place =
                 self.pairs.binary_search_by_key(&(key, writers), |pair| (pair.key, pair.writers)).ok()?;
             (!self.pairs[place].is_settled).then_some((place, usize::from(first > second)))
         };
-        circle.iter().find_map(|arc| {
+        cycle.iter().find_map(|arc| {
             let Reason::Key { relation, key, certainty: Certainty::Tried } = arc.why else { return None };
             let (from, to) = (self.transaction(arc.from), self.transaction(arc.to));
             if relation == Relation::WriteWrite {

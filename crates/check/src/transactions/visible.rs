@@ -31,17 +31,17 @@ impl Orders<'_> {
         let sorted = match observed.sorted(&leaving, &self.ranks) {
             Ok(sorted) => sorted,
             Err(core) => {
-                // Replace the graph, because `circle` looks arcs up in `self.graph`, and the indices in `leaving` refer
+                // Replace the graph, because `cycle` looks arcs up in `self.graph`, and the indices in `leaving` refer
                 // to `observed`.
                 self.graph = observed;
-                return SearchResult::Circle(self.circle(&leaving, &core));
+                return SearchResult::Cycle(self.cycle(&leaving, &core));
             }
         };
         let overlooked = match self.level {
             Level::Causal => match self.missed_in_causal_past(&observed, &leaving, &sorted) {
                 Ok(overlooked) => overlooked,
                 Err(Clash::OutOfBudget(why)) => return SearchResult::Unknown(why),
-                Err(Clash::Circle(circle)) => return SearchResult::Circle(circle),
+                Err(Clash::Cycle(cycle)) => return SearchResult::Cycle(cycle),
             },
             _ => self.read(time),
         };
@@ -62,13 +62,13 @@ impl Orders<'_> {
             }
         }
         late.sort_by_key(|arc| self.back_in_time(arc));
-        if let Some(circle) = shortest_cycle(&observed, &leaving, &late, WORK) {
-            return SearchResult::Circle(circle);
+        if let Some(cycle) = shortest_cycle(&observed, &leaving, &late, WORK) {
+            return SearchResult::Cycle(cycle);
         }
         let leaving = self.graph.leaving();
         match self.graph.sorted(&leaving, &self.ranks) {
             Ok(sorted) => SearchResult::Order(self.commits(&sorted)),
-            Err(core) => SearchResult::Circle(self.circle(&leaving, &core)),
+            Err(core) => SearchResult::Cycle(self.cycle(&leaving, &core)),
         }
     }
 
@@ -144,7 +144,7 @@ fn shortest_cycle(graph: &Graph, leaving: &OutArcs, late: &[Arc], work: u64) -> 
             best = Some((length, [arc].into_iter().chain(way).collect()));
         }
     }
-    best.map(|(_, circle)| circle).or_else(|| {
+    best.map(|(_, cycle)| cycle).or_else(|| {
         // The bounded search found no cycle before `work` ran out. Every arc in `late` proves a violation, so search
         // for the first arc's cycle without a limit.
         let arc = *late.first()?;

@@ -303,7 +303,7 @@ pub(super) fn is_long_fork(cycle: &[Edge]) -> bool {
 }
 
 /// `has_assumed_order` says that the cycle rests on an order of writes that the search tried and nobody observed.
-pub(super) fn circle(facts: &Facts<'_>, cycle: &[Edge], has_assumed_order: bool) -> String {
+pub(super) fn cycle(facts: &Facts<'_>, cycle: &[Edge], has_assumed_order: bool) -> String {
     let name = |transaction| name(facts, transaction);
     let of = |relation| cycle.iter().filter(move |edge| edge.relation == relation);
     let mut missed = of(Relation::ReadWrite);
@@ -337,11 +337,11 @@ pub(super) fn circle(facts: &Facts<'_>, cycle: &[Edge], has_assumed_order: bool)
     let transactions: Vec<u32> = cycle.iter().map(|edge| edge.from).collect();
     let names = names(facts, &transactions);
     let tried = if has_assumed_order {
-        " Nobody saw in which order all writes came; each order leads to a circle, and this is one."
+        " Nobody saw in which order all writes came; each order leads to a cycle, and this is one."
     } else {
         ""
     };
     format!(
-        "{meaning}. So {names} stand in a circle: each must come before the next, and the last before the first.{tried}"
+        "{meaning}. So {names} form a cycle: each must come before the next, and the last before the first.{tried}"
     )
 }

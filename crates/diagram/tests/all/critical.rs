@@ -72,7 +72,7 @@ fn what_goes_on_after_its_caller_counts_as_far_as_that_waited() {
 }
 
 #[test]
-fn a_trace_that_goes_round_in_a_circle_has_a_path_all_the_same() {
+fn a_trace_with_a_cycle_has_a_path_all_the_same() {
     let parts = path(&[("A", Some(1), 0, 100), ("B", Some(0), 10, 40)]);
     assert_eq!(parts, ["A 0-10", "B 10-40", "A 40-100"], "B called A");
 }

@@ -61,13 +61,13 @@ impl ExternalTrace {
             }
         }
         match is_over.iter().position(|is_over| !is_over) {
-            Some(event) => Err(self.circle(event, &is_over, &causes)),
+            Some(event) => Err(self.cycle(event, &is_over, &causes)),
             None => Ok(pasts),
         }
     }
 
     /// Reports two events on a causal cycle, found by walking back through unprocessed causes.
-    fn circle(&self, event: usize, is_over: &[bool], causes: &[Vec<u32>]) -> BadTrace {
+    fn cycle(&self, event: usize, is_over: &[bool], causes: &[Vec<u32>]) -> BadTrace {
         let back = |event: usize| {
             let line = &self.lines[self.events[event].lane as usize];
             let before = self.places[event].checked_sub(2).map(|before| line[before as usize]);

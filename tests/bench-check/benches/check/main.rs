@@ -3,7 +3,7 @@
 
 #![allow(clippy::disallowed_types, reason = "a benchmark reads a real clock, and hashes as is usual")]
 
-mod circle;
+mod cycle;
 mod plain;
 
 use std::fs;
@@ -74,7 +74,7 @@ fn main() -> Result<(), String> {
         let plain = match made.1.data {
             Data::Kv => Some(plain::one_order(&made.0, &String::new(), plain::text).is_some()),
             Data::ListAppend => {
-                let holds = circle::is_strict_serializable(&made.0);
+                let holds = cycle::is_strict_serializable(&made.0);
                 assert_eq!(holds, !name.contains("stale"), "the plain way finds the same");
                 Some(true)
             }

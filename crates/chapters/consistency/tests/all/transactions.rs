@@ -222,7 +222,7 @@ fn answers(story: &Played) -> Vec<String> {
 }
 
 #[test]
-fn whoever_closes_a_circle_of_waiting_is_aborted_and_the_others_go_on() {
+fn whoever_closes_a_cycle_of_waiting_is_aborted_and_the_others_go_on() {
     let c3 = NodeId::client(2);
     let ring = [
         (0, C1, "txn w x 1, wait 100ms, w y 1"),

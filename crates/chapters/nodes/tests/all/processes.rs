@@ -23,10 +23,10 @@ fn only_a_rendezvous_makes_the_sender_wait_for_a_busy_receiver() {
 }
 
 #[test]
-fn senders_in_a_circle_deadlock_only_in_a_rendezvous() {
-    let circle = "send B a, receive x; send C b, receive x; send A c, receive x";
-    assert_eq!(run(3, "rendezvous", circle).broken(), ["no deadlock of senders"]);
-    let actors = run(3, "mailbox", circle);
+fn senders_in_a_cycle_deadlock_only_in_a_rendezvous() {
+    let cycle = "send B a, receive x; send C b, receive x; send A c, receive x";
+    assert_eq!(run(3, "rendezvous", cycle).broken(), ["no deadlock of senders"]);
+    let actors = run(3, "mailbox", cycle);
     assert!(actors.broken().is_empty());
     assert_eq!(actors.field(A, END, "variable"), ["x=c"]);
     // C receives before it sends, which breaks the cycle. A sender whose "taken" reply is still in flight must not
@@ -61,7 +61,7 @@ fn a_wrong_instruction_is_named() {
 /// deadlock of senders.
 #[test]
 fn late_and_lost_messages_and_restarts() {
-    let (two, circle) = ("send B a, send B b; receive x, receive y", "send B a; work 50ms, send A b");
+    let (two, cycle) = ("send B a, send B b; receive x, receive y", "send B a; work 50ms, send A b");
     let (value, taken) = (MsgId::new(A, 1), MsgId::new(B, 1));
     let late = |message| vec![(1, Action::Hold { message }), (100, Action::Release { message })];
     let restart = |node| vec![(30, Action::Crash { node }), (35, Action::Recover { node })];
@@ -76,8 +76,8 @@ fn late_and_lost_messages_and_restarts() {
             vec![(30, Action::Duplicate { message: taken })],
             "sends done x=a",
         ),
-        ("rendezvous", circle, vec![(30, Action::Crash { node: A })], "down sends "),
-        ("rendezvous", circle, restart(B), "sends sends "),
+        ("rendezvous", cycle, vec![(30, Action::Crash { node: A })], "down sends "),
+        ("rendezvous", cycle, restart(B), "sends sends "),
         ("mailbox", "send B a; receive x, receive y", restart(A), "done receives x=a"),
     ];
     for (send, programs, script, expected) in cases {
@@ -91,7 +91,7 @@ fn late_and_lost_messages_and_restarts() {
 }
 
 #[test]
-fn a_deadlock_names_only_the_processes_in_the_circle() {
+fn a_deadlock_names_only_the_processes_in_the_cycle() {
     assert_eq!(run(2, "rendezvous", "send A a, receive x").findings(), ["A waits for A."]);
     let with_tail = run(3, "rendezvous", "send B a; send C b; work 50ms, send B c");
     assert_eq!(with_tail.findings(), ["B waits for C, which waits for B."]);

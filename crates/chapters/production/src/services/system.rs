@@ -101,7 +101,7 @@ impl System {
         }
         let roles =
             (0..tiers.len()).map(|place| role(params, &tiers, place, &flags)).collect::<Result<_, _>>()?;
-        check_circles(&tiers)?;
+        check_cycles(&tiers)?;
         Ok(System { roles, flags })
     }
 
@@ -167,14 +167,14 @@ fn check_tiers(tiers: &[Tier]) -> Result<(), String> {
 }
 
 /// Rejects cycles in the call graph, by removing leaves until none is left.
-fn check_circles(tiers: &[Tier]) -> Result<(), String> {
+fn check_cycles(tiers: &[Tier]) -> Result<(), String> {
     let mut left: Vec<&Tier> = tiers.iter().collect();
     let calls =
         |tier: &Tier, other: &Tier| tier.calls.iter().any(|call| call.to.as_ref() == Some(&other.name));
     while let Some(leaf) = left.iter().position(|tier| !left.iter().any(|other| calls(tier, other))) {
         left.remove(leaf);
     }
-    left.first().map_or(Ok(()), |tier| Err(format!("tier `{}`: its calls lead into a circle", tier.name)))
+    left.first().map_or(Ok(()), |tier| Err(format!("tier `{}`: its calls lead into a cycle", tier.name)))
 }
 
 fn servers(tiers: &[Tier], place: usize) -> Servers {

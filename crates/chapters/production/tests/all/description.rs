@@ -28,7 +28,7 @@ fn a_wrong_description_is_refused_with_its_place_and_the_right_form() {
         ),
         (web(json!({ "to": "bd" })), "tier `web`: call 1: `to` must name one of the tiers web, db, not `bd`"),
         (web(json!({ "to": "db", "fan": 2 })), "`fan` is 2; with these servers of `db` it can be at most 1"),
-        (web(json!({ "to": "web" })), "tier `web`: its calls lead into a circle"),
+        (web(json!({ "to": "web" })), "tier `web`: its calls lead into a cycle"),
     ] {
         let said = refusal(json!({}), tiers).unwrap();
         assert!(said.contains(expected), "{said}");

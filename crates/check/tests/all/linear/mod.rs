@@ -219,7 +219,7 @@ fn repeated_values_do_not_lengthen_the_evidence() {
 }
 
 #[test]
-fn what_two_see_in_different_orders_is_told_as_a_circle() {
+fn what_two_see_in_different_orders_is_told_as_a_cycle() {
     let history = one_by_one(&[
         ("ada", "write", "x", 1.into(), 1.into()),
         ("bob", "write", "y", 1.into(), 1.into()),

@@ -175,7 +175,7 @@ fn closed(edges: &Edges) -> Edges {
     closed
 }
 
-fn has_circle(edges: &Edges) -> bool {
+fn has_cycle(edges: &Edges) -> bool {
     closed(edges).iter().enumerate().any(|(node, to)| to >> node & 1 == 1)
 }
 
@@ -226,7 +226,7 @@ pub fn verdicts(data: Data, history: &History) -> BTreeMap<&'static str, bool> {
     for order in all_choices(&choices) {
         let (writes, reads, missed) = dependencies(&seen, count, &keys, &order);
         let mut note = |model, fits: bool| *holds.entry(model).or_default() |= fits;
-        note("read-uncommitted", !has_circle(&writes));
+        note("read-uncommitted", !has_cycle(&writes));
         let none = vec![0; count];
         for (time, models) in [
             (&none, ["read-committed", "consistent-view", "snapshot-isolation", "serializable"]),
@@ -245,10 +245,10 @@ pub fn verdicts(data: Data, history: &History) -> BTreeMap<&'static str, bool> {
             let all = closed(&depends);
             let back =
                 |from: usize| (0..count).any(|to| missed[from] >> to & 1 == 1 && all[to] >> from & 1 == 1);
-            note(models[0], !has_circle(&depends));
-            note(models[1], !has_circle(&depends) && !(0..count).any(back));
-            note(models[2], !has_circle(&with_missed(&depends, &missed)));
-            note(models[3], !has_circle(&union(&depends, &missed)));
+            note(models[0], !has_cycle(&depends));
+            note(models[1], !has_cycle(&depends) && !(0..count).any(back));
+            note(models[2], !has_cycle(&with_missed(&depends, &missed)));
+            note(models[3], !has_cycle(&union(&depends, &missed)));
         }
     }
     holds.remove("");

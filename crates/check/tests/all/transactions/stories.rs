@@ -80,7 +80,7 @@ fn two_readers_see_two_writes_in_different_orders() {
 
 /// Both orders of two writes close a cycle, but only through dependencies that were just derived.
 #[test]
-fn what_was_derived_last_is_part_of_the_circle_that_is_shown() {
+fn what_was_derived_last_is_part_of_the_cycle_that_is_shown() {
     let history = at_once(&[
         "A: w x 1, w z 1",
         "B: r z 1, w x 2, w b 1",
@@ -112,7 +112,7 @@ fn what_was_seen_is_judged_though_other_writes_can_come_in_too_many_orders() {
 /// If the bounded search for a short cycle gives up, the unbounded fallback must still find one.
 #[test]
 #[ignore = "heavy"]
-fn heavy_a_circle_is_shown_however_long_it_takes_to_find_a_short_one() {
+fn heavy_a_cycle_is_shown_however_long_it_takes_to_find_a_short_one() {
     let last = 2_500;
     let mut lines: Vec<String> = Vec::new();
     for at in 1..=last {

@@ -45,10 +45,10 @@ pub fn is_strict_serializable(history: &History) -> bool {
         add(writer(key, list.last()), Some(reader));
         add(Some(reader), writer(key, longest[key].get(list.len())));
     }
-    has_no_circle(&next)
+    has_no_cycle(&next)
 }
 
-fn has_no_circle(next: &[Vec<usize>]) -> bool {
+fn has_no_cycle(next: &[Vec<usize>]) -> bool {
     // 0: unvisited, 1: on the current path, 2: finished.
     let mut met = vec![0; next.len()];
     for start in 0..next.len() {
