@@ -27,9 +27,6 @@ pub struct Lesson {
     pub point: String,
     pub ask: String,
     pub answer: String,
-    /// Never set: each beat is framed by its focus.
-    #[doc(hidden)]
-    pub zoom: Option<f64>,
     /// Whether the beats are drawn on the board, and not on a time axis.
     #[serde(default, rename = "board")]
     pub is_board: bool,

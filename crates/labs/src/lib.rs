@@ -104,7 +104,7 @@ pub use quantity::Quantity;
 pub use read::read;
 pub use scenario::changed_scenario;
 pub use scene::{Room, Scene, Scenes};
-pub use search::{find_labs, find_lessons, find_protocols, has_all_words};
+pub use search::has_all_words;
 pub use summary::{Outline, Summary};
 pub use table::{Case, Cell, CellQuery, Row, Table};
 pub use tools::Tool;

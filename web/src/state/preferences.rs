@@ -38,10 +38,6 @@ pub struct Preferences {
     pub aside: bool,
     /// Whether the diagram's toolbar is visible.
     pub tools: bool,
-    /// Whether the hint shown by earlier releases was dismissed.
-    pub hinted: bool,
-    /// Whether the row of lessons shown by earlier releases was dismissed.
-    pub taught: bool,
     /// Whether compared branches are overlaid rather than side by side.
     pub over: bool,
     /// Disables single-character shortcuts, which speech input or stray presses could trigger.
@@ -62,8 +58,6 @@ impl Default for Preferences {
             folded: ["setup", "explore", "saw"].map(str::to_owned).to_vec(),
             aside: true,
             tools: false,
-            hinted: false,
-            taught: false,
             over: false,
             keyless: false,
             story: true,

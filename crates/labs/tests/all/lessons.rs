@@ -1,4 +1,4 @@
-use lightcone_labs::{Judge, OFFERED, find_labs, find_lessons, find_protocols, lessons};
+use lightcone_labs::{Judge, OFFERED, lessons};
 use lightcone_protocols::all;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::{Progress, Session};
@@ -41,18 +41,4 @@ fn every_stop_of_every_lesson_shows_what_it_says() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-#[test]
-fn a_search_finds_lessons_and_protocols_by_what_they_teach() {
-    for (words, protocol) in
-        [("fencing", "lease"), ("GC pause", "lease"), ("Split  Brain", "raft"), ("clock skew", "lww")]
-    {
-        let found = find_protocols(words, &find_labs(words), all());
-        assert!(found.iter().any(|entry| entry.name == protocol), "{words}");
-        assert!(found.len() < all().len() / 4, "{words} finds {}", found.len());
-    }
-    let names = |words| find_lessons(words).iter().map(|lesson| lesson.name.as_str()).collect::<Vec<_>>();
-    assert_eq!(names("split brain"), ["minority-leader", "stale-read"]);
-    assert!(names("no such topic").is_empty());
 }
