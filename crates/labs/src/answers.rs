@@ -37,7 +37,7 @@ impl AnswerKind {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Answers {
     kind: AnswerKind,
     unit: String,

@@ -85,7 +85,7 @@ impl Scenes<'_> {
         let from = task.outcome.from.filter(|&from| from <= first && decisive.is_some());
         let span = (from.unwrap_or(opening.span.0).min(start.at).min(playhead.at), playhead.at);
         let is_crowded = || count_message_groups(&*run, &[ALL.to_owned()], span) > MAX_ON_BOARD;
-        let is_board = task.outcome.board.or(of.flags().board).unwrap_or_else(|| {
+        let is_board = task.outcome.board.or(of.look.board).unwrap_or_else(|| {
             opening.is_board || !sequel.is_empty(playhead) && !needs_axis(of, &facts) && is_crowded()
         });
 
@@ -176,7 +176,7 @@ fn needs_axis(step: &Step, facts: &[Fact<'_>]) -> bool {
         other => matches!(other, Predicate::Measured(_)),
     };
     let look = &step.look;
-    let has_own_view = look.scale.is_some() || look.clocks.is_some() || look.picture().is_some();
+    let has_own_view = look.scale.is_some() || look.clocks.is_some() || look.picture.is_some();
     has_own_view || !step.charts.is_empty() || facts.iter().any(is_timed)
 }
 

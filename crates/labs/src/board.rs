@@ -11,7 +11,7 @@ use crate::scene::{Room, Scene};
 impl Step {
     /// Whether the board has its headings before the step's question is answered.
     pub(crate) fn opens_with_headings(&self) -> bool {
-        self.prediction.is_none() || self.flags().shows_headings
+        self.prediction.is_none() || self.look.shows_headings
     }
 }
 

@@ -104,7 +104,7 @@ fn needs_all_lanes(lab: &Lab, step: usize) -> bool {
         && lab.tools(step).is_none_or(|tools| tools.iter().flat_map(|it| it.kinds).any(takes_clients))
         || of.exercise.is_some()
         || of.look.clocks.as_deref().is_some_and(|clocks| !["none", "lamport"].contains(&clocks))
-        || of.look.picture().is_some_and(|picture| !picture.is_space_time())
+        || !of.look.is_space_time()
 }
 
 fn nodes_in(scene: &Scene, focus: &Focus) -> Option<Set<NodeId>> {

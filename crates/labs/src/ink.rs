@@ -35,7 +35,7 @@ impl Step {
         let text = Mentions::of_all(self);
         let is_history = !self.claimed_models().is_empty() || self.panels().contains(&"clients");
 
-        self.flags().ink
+        self.look.ink
             | text.ink()
             | Ink::BARS.when(is_history)
             // A selection's light cones follow every message.

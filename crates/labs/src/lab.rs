@@ -9,7 +9,7 @@ use lightcone_sim::ids::{BadId, EventId, MsgId};
 use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 use crate::answers::Answers;
 use crate::chart::StepChart;
@@ -22,7 +22,7 @@ use crate::prose::Block;
 use crate::table::Table;
 use crate::tools::Tool;
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Lab {
     pub title: String,
     /// One of [`crate::CHAPTERS`].
@@ -63,7 +63,7 @@ impl Lab {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Step {
     pub title: String,
     /// The line of the step's heading, counted from 1.
@@ -82,7 +82,6 @@ pub struct Step {
     pub prediction: Option<Prediction>,
     pub task: Option<Task>,
     /// An exercise shown instead of the run.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub exercise: Option<Practice>,
 }
 
@@ -101,7 +100,7 @@ impl Step {
 }
 
 /// The view settings for a revealed answer or solution. Absent settings are derived from the run.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct AnswerView {
     pub focus: Vec<String>,
@@ -111,35 +110,25 @@ pub struct AnswerView {
     pub from: Option<Ns>,
     /// The time at which the playhead stops.
     pub at: Option<Ns>,
-    #[serde(skip)]
     pub(crate) question: Option<Question>,
     /// Whether to draw the answer or solution on the board. `None` follows the step's `look`.
-    #[serde(skip)]
     pub(crate) board: Option<bool>,
     /// Whether the choices keep the author's order instead of being shuffled (the question's `ordered` key). Stored
     /// here because adding a field to [`Prediction`] would break code that constructs one.
-    #[serde(skip)]
     pub(crate) keeps_choice_order: bool,
     /// The kind of answer that the question takes. Stored here for the same reason.
-    #[serde(skip_serializing_if = "Answers::are_listed")]
     pub(crate) answers: Answers,
-    #[serde(skip)]
     pub(crate) marked_texts: MarkedTexts,
     /// The tools that a task offers besides those that it needs.
-    #[serde(skip)]
     pub(crate) tools: Vec<&'static Tool>,
-    #[serde(skip)]
     pub(crate) task_question: Option<String>,
-    #[serde(skip)]
     pub(crate) task_answer: Option<String>,
-    #[serde(skip)]
     pub(crate) task_success: Option<String>,
     /// Whether the step's tables come with the answer, which they would otherwise give away.
-    #[serde(skip)]
     pub(crate) reveals_tables: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selection {
     /// An event: `C:4`.
     Event(EventId),
@@ -178,7 +167,7 @@ impl fmt::Display for Selection {
 }
 
 /// A question whose correct answer is computed from the run.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Prediction {
     pub question: String,
     /// In the author's order; readers get [`Prediction::shuffled`]. Exactly one holds in the run.
@@ -188,7 +177,7 @@ pub struct Prediction {
     pub outcome: AnswerView,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Choice {
     pub text: String,
     /// Script entries added before this choice is judged, for "what if" questions.
@@ -199,8 +188,7 @@ pub struct Choice {
     pub because: String,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TaskKind {
     /// The reader is told which change to make.
     Action,
@@ -209,7 +197,7 @@ pub enum TaskKind {
 }
 
 /// A goal that the reader reaches by editing the step's run.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Task {
     pub kind: TaskKind,
     pub goal: String,
@@ -242,7 +230,7 @@ impl Task {
 }
 
 /// Feedback for a common mistake in a [`Task`]: `say` is shown if `when` holds in the reader's run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Miss {

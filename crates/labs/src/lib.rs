@@ -92,7 +92,7 @@ pub use glossary::{NewTerms, Term, explained, glossary};
 pub use judge::{Judge, end};
 pub use lab::{AnswerView, Choice, Lab, Miss, Prediction, Selection, Step, Task, TaskKind};
 pub use lessons::{Lesson, OFFERED, Stop, lessons};
-pub use look::Look;
+pub use look::{Look, Picture};
 pub use marks::DIRECTION_TAGS;
 pub use measure::{Calls, Measure};
 pub use pauses::Pause;

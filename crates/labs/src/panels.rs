@@ -41,11 +41,6 @@ impl Step {
         PANELS.into_iter().filter(is_shown).collect()
     }
 
-    /// Whether the step hides the sign that names a rule that is switched off.
-    pub fn hides_sign(&self) -> bool {
-        self.flags().hides_sign
-    }
-
     /// The space left for the diagram on a 1280×720 screen.
     pub fn desk(&self) -> Room {
         let taken =

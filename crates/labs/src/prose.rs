@@ -3,13 +3,11 @@
 use lightcone_sim::ids::EventId;
 use lightcone_sim::time::Ns;
 use pulldown_cmark::{Event, Tag, TagEnd};
-use serde::Serialize;
 
 use crate::asides::Aside;
 use crate::error::TextError;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Block {
     Paragraph(Vec<Inline>),
     List { ordered: bool, items: Vec<Vec<Block>> },
@@ -18,8 +16,7 @@ pub enum Block {
     Heading(Vec<Inline>),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Inline {
     Text(String),
     Code(String),
@@ -32,8 +29,7 @@ pub enum Inline {
     },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
     /// A moment of the run: `[the crash](at:2.4s)`.
     Moment(Ns),

@@ -19,7 +19,7 @@ use crate::head::{
 };
 use crate::known::Known;
 use crate::lab::{AnswerView, Choice, Lab, Prediction, Step, Task, TaskKind};
-use crate::look::{Flags, Look, Picture};
+use crate::look::{Look, Picture};
 use crate::marks::{self, MarkReader};
 use crate::measure::Measure;
 use crate::panels::PANELS;
@@ -247,8 +247,6 @@ impl<'a> Reader<'a> {
 
     fn look(&mut self, source: &str) -> Result<(), TextError> {
         let block: LookBlock = parse(source)?;
-        let scale = block.scale.map(|scale| scale.word().to_owned());
-        let clocks = block.clocks.map(|clock| clock.word().to_owned());
         if let Some(Err(why)) = block.view.as_deref().map(crate::head::check_view) {
             return Err(TextError::new(why).near(source, "view"));
         }
@@ -276,24 +274,28 @@ impl<'a> Reader<'a> {
             return Err(TextError::new(text).near(source, "panels"));
         }
 
-        let picture = (block.without.as_deref().map(Picture::without))
-            .or(block.ask.map(Picture::Answer))
-            .or(block.view.as_deref().map(Picture::Named));
-        let flags = Flags {
+        let ink: Result<Ink, _> = block.ink.iter().map(|name| Ink::named(name)).collect();
+        let look = Look {
+            at: block.at,
+            from: block.from,
+            to: block.to,
+            select: block.select,
+            scale: block.scale.map(|scale| scale.word().to_owned()),
+            clocks: block.clocks.map(|clock| clock.word().to_owned()),
+            picture: (block.without.map(Picture::Without))
+                .or(block.ask.map(Picture::Answer))
+                .or(block.view.map(Picture::Named)),
+            focus: block.focus,
+            state: block.state,
+            panels: block.panels,
+            crowded: block.crowded,
             board: block.board,
             shows_headings: block.headings,
             hides_sign: block.sign == Some(false),
-            ink: (block.ink.iter().map(|name| Ink::named(name)).collect::<Result<_, _>>())
-                .map_err(|why| TextError::new(why).near(source, "ink"))?,
+            ink: ink.map_err(|why| TextError::new(why).near(source, "ink"))?,
         };
         if let Some(step) = self.step() {
-            let LookBlock { at, from, to, select, focus, state, panels, crowded, .. } = block;
-            step.look =
-                Look { at, from, to, select, scale, clocks, view: None, focus, state, panels, crowded };
-            if let Some(picture) = picture {
-                step.look.set_picture(picture);
-            }
-            step.add_flags(flags);
+            step.look = look;
         }
         Ok(())
     }

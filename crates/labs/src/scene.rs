@@ -93,7 +93,7 @@ impl Room {
 impl Scene {
     /// Draws the illustration that `step` asks for, or else the diagram. Also returns the range of px to show.
     pub fn shapes(&self, step: &Step, room: Room) -> (lightcone_diagram::Scene, (f64, f64)) {
-        let sign = rules::sign(&*self.run).filter(|_| !step.hides_sign());
+        let sign = rules::sign(&*self.run).filter(|_| !step.look.hides_sign);
         let sign_px = sign
             .as_ref()
             .map_or(0.0, |sign| lightcone_diagram::Scene::height_of_sentence(sign, room.text_px, room.width));
@@ -227,7 +227,7 @@ impl<'a> Scenes<'a> {
                 plays_from: None,
                 illustration: None,
                 question: own.look.question(),
-                is_board: own.flags().board.unwrap_or(scene.is_board),
+                is_board: own.look.board.unwrap_or(scene.is_board),
                 ink: scene.ink | own.ink(),
                 ..scene
             };
@@ -263,12 +263,12 @@ impl<'a> Scenes<'a> {
         }
         let focus = Some(focus_including_playhead(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
-        let is_board = own.flags().board.or(aimed.flags().board) == Some(true);
+        let is_board = own.look.board.or(aimed.look.board) == Some(true);
         let linked = own.linked_events(&*run, &within(Vec::new(), span), !asks);
         let unfolded = if is_board { Set::new() } else { linked };
         let view = View { focus, state, order, unfolded, hide_future: hides_future, ..view_of(&own.look) };
         let scene = Scene {
-            ink: own.ink() | aimed.flags().ink,
+            ink: own.ink() | aimed.look.ink,
             is_open: own.lets_pick(),
             run,
             view,

@@ -10,7 +10,6 @@ use crate::beats::StepBeat;
 use crate::error::instead;
 use crate::judge::{Judge, end};
 use crate::lab::{Step, TaskKind};
-use crate::look::Picture;
 use crate::prose::focus_links;
 use crate::scene::{Room, SHOWS, Scene, Scenes, within};
 
@@ -23,7 +22,7 @@ impl Scenes<'_> {
     /// Returns one sentence per problem in a step's scenes.
     pub(crate) fn faults(&self, place: usize, is_strict: bool) -> Vec<String> {
         let step = &self.lab.steps[place];
-        let names_board = step.flags().board.is_some() || step.outcomes().any(|it| it.board.is_some());
+        let names_board = step.look.board.is_some() || step.outcomes().any(|it| it.board.is_some());
         if !is_strict && !names_something(step) && !names_board {
             return Vec::new();
         }
@@ -160,7 +159,7 @@ fn names_something(step: &Step) -> bool {
     let mut names =
         step.outcomes().map(|it| (&it.focus, &it.state)).chain([(&step.look.focus, &step.look.state)]);
     names.any(|(focus, state)| !focus.is_empty() || state.is_some())
-        || step.look.picture().is_some()
+        || step.look.picture.is_some()
         || step.prose.iter().chain(&step.after).any(|block| !focus_links(block).is_empty())
 }
 
@@ -206,7 +205,7 @@ fn crowded_focus_error(scene: &Scene) -> Option<String> {
 }
 
 fn shows_diagram(step: &Step) -> bool {
-    step.look.picture().is_none_or(|picture| picture.is_space_time() || matches!(picture, Picture::Answer(_)))
+    step.look.is_space_time() || step.look.question().is_some()
 }
 
 fn screens(step: &Step) -> [(&'static str, Room); 2] {

@@ -35,7 +35,7 @@ pub fn scene_document(step: &Step, scene: Scene) -> Document {
         ),
         ("marked", scene.view.marked.map(|event| Value::from(event.to_string()))),
         ("state", scene.view.state.map(Value::from)),
-        ("sign", step.hides_sign().then_some(Value::Bool(false))),
+        ("sign", step.look.hides_sign.then_some(Value::Bool(false))),
         ("panels", Some(Value::from(step.panels()))),
         ("pick", scene.select.map(|select| Value::from(select.to_string()))),
         ("plays", scene.plays_from.map(|_| Value::from(scene.playhead.to_string()))),

@@ -16,9 +16,8 @@ pub fn lab_pictures(id: &str, text: &str, take: &mut dyn FnMut(Picture)) {
     let scenes = Scenes::new(&lab, all());
     let steps = lab.steps.iter().enumerate();
 
-    for (place, step) in steps.filter(|(_, step)| {
-        step.look.question().is_some() || step.look.view.as_ref().is_none_or(|view| view == "space-time")
-    }) {
+    for (place, step) in steps.filter(|(_, step)| step.look.question().is_some() || step.look.is_space_time())
+    {
         for (beat, scene) in beats(&lab, &scenes, place) {
             for (size, room) in SIZES {
                 let (layout, frame) = scene.framed(match size {

@@ -67,7 +67,7 @@ fn a_source_has_links_and_all_else_in_it_is_text() {
 fn a_step_says_what_its_run_is_shown_as() {
     let shown = |name: &str| {
         let lab = read("my.md", &with("```look\n", &format!("```look\nview = \"{name}\"\n")), all());
-        lab.map(|lab| lab.steps[0].look.view.clone())
+        lab.map(|lab| lab.steps[0].look.view_name().map(str::to_owned))
     };
     assert_eq!(shown("logs"), Ok(Some("logs".to_owned())));
     let bad = shown("log").expect_err("there is no such view").to_string();

@@ -35,12 +35,7 @@ fn course(nth: usize, take: &mut dyn FnMut(Picture)) {
         let lab = read(&id, text, all()).expect("the course's labs are valid");
         let scenes = Scenes::new(&lab, all());
         for (place, step) in lab.steps.iter().enumerate() {
-            let Some(kind) = step
-                .look
-                .view
-                .as_deref()
-                .filter(|&kind| kind != "space-time" && step.look.question().is_none())
-            else {
+            let Some(kind) = step.look.view_name().filter(|&kind| kind != "space-time") else {
                 continue;
             };
             for (beat, scene) in beats(&lab, &scenes, place) {

@@ -128,7 +128,7 @@ fn a_random_edit_is_in_the_picture_of_its_outcome() {
     for id in SHORT_COURSE {
         let lab = lab(id);
         let has_diagram =
-            |&place: &usize| lab.steps[place].task.is_some() && lab.steps[place].look.view.is_none();
+            |&place: &usize| lab.steps[place].task.is_some() && lab.steps[place].look.picture.is_none();
         for place in (0..lab.steps.len()).filter(has_diagram) {
             let opening = Scenes::new(&lab, all()).at(place, StepBeat::Goal).unwrap();
             let trace = opening.run.trace();

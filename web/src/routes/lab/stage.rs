@@ -246,7 +246,8 @@ mod tests {
     #[wasm_bindgen_test(unsupported = test)]
     fn a_step_opens_in_the_view_that_it_names() {
         let mut lab = lab("raft/election");
-        (lab.steps[0].look.view, lab.steps[1].look.view) = (Some("logs".to_owned()), None);
+        lab.steps[0].look.picture = Some(lightcone_labs::Picture::Named("logs".to_owned()));
+        lab.steps[1].look.picture = None;
         let shown = |step| ViewState::from_map(&document(&lab, step, None, false).view).sight;
         assert_eq!((shown(0), shown(1)), (ViewKind::Logs, ViewKind::SpaceTime));
     }
