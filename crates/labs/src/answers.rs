@@ -174,17 +174,17 @@ fn normalized(input: &str) -> String {
 
 impl Prediction {
     pub fn kind(&self) -> AnswerKind {
-        self.outcome.answers.kind
+        self.answers.kind
     }
 
     /// The unit of a typed number. May be empty.
     pub fn unit(&self) -> &str {
-        &self.outcome.answers.unit
+        &self.answers.unit
     }
 
     /// The feedback on an answer that matches no choice. May be empty.
     pub fn otherwise(&self) -> &str {
-        &self.outcome.answers.otherwise
+        &self.answers.otherwise
     }
 
     /// The sentence that stands in place of the choices, or `None` if the reader picks from a list.
@@ -202,7 +202,7 @@ impl Prediction {
 
     /// The event or message that a reader points at for the choice with this index.
     pub(crate) fn mark_of(&self, choice: usize) -> Option<Selection> {
-        let [input] = &self.outcome.answers.inputs.get(choice)?[..] else { return None };
+        let [input] = &self.answers.inputs.get(choice)?[..] else { return None };
         input.parse().ok().filter(|_| self.kind().is_pointed())
     }
 
@@ -214,7 +214,7 @@ impl Prediction {
         {
             return Err("a word or a number");
         }
-        self.outcome.answers.expected_form(input).map_or(Ok(()), Err)
+        self.answers.expected_form(input).map_or(Ok(()), Err)
     }
 
     /// The expected answer that `input` misspells, or contains among other words. Wrong answers are suggested just like
@@ -224,7 +224,7 @@ impl Prediction {
             return None;
         }
 
-        let inputs = self.outcome.answers.inputs.iter().flatten();
+        let inputs = self.answers.inputs.iter().flatten();
         let known: Vec<String> = inputs.flat_map(|input| words(input)).collect();
         let asked = words(&self.question);
         let typed = words(input.split_once('=').map_or(input, |(_, value)| value));
@@ -236,7 +236,7 @@ impl Prediction {
 
     /// Returns the index of the choice that an answer names: by its text, by a former text, or by an input.
     pub fn choice_of(&self, answer: &str) -> Option<usize> {
-        let answers = &self.outcome.answers;
+        let answers = &self.answers;
         let by_text = self.choices.iter().position(|choice| choice.text == answer);
         by_text
             .or_else(|| answers.former_texts.iter().position(|texts| texts.iter().any(|text| text == answer)))
@@ -284,7 +284,7 @@ impl Scenes<'_> {
 
         let mut missing = Vec::new();
         let questions = self.lab.steps[step].prediction.iter().filter(|it| it.kind().is_pointed());
-        for inputs in questions.flat_map(|question| &question.outcome.answers.inputs) {
+        for inputs in questions.flat_map(|question| &question.answers.inputs) {
             let marks =
                 if inputs.iter().any(|input| has(&in_picture, input)) { &in_run } else { &in_picture };
             missing.extend(inputs.iter().filter(|input| !has(marks, input)).map(|input| {

@@ -53,15 +53,15 @@ impl Filter {
         self.blocks(&mut step.after);
 
         if let Some(prediction) = &mut step.prediction {
-            self.shorten(&mut prediction.question, &prediction.outcome.marked_texts);
+            self.shorten(&mut prediction.question, &prediction.marked_texts);
             for choice in &mut prediction.choices {
-                self.shorten(&mut choice.because, &prediction.outcome.marked_texts);
+                self.shorten(&mut choice.because, &prediction.marked_texts);
             }
         }
         if let Some(task) = &mut step.task {
-            self.shorten(&mut task.goal, &task.outcome.marked_texts);
-            for text in [&mut task.hint, &mut task.outcome.task_question, &mut task.outcome.task_answer] {
-                *text = text.as_deref().and_then(|text| self.rest(text, &task.outcome.marked_texts));
+            self.shorten(&mut task.goal, &task.marked_texts);
+            for text in [&mut task.hint, &mut task.question, &mut task.because] {
+                *text = text.as_deref().and_then(|text| self.rest(text, &task.marked_texts));
             }
         }
     }

@@ -36,7 +36,7 @@ impl Step {
 
     /// Whether the author has put the step's tables after its question. They then wait for the answer.
     pub fn asks_before_tables(&self) -> bool {
-        self.prediction.as_ref().is_some_and(|question| question.outcome.reveals_tables)
+        self.prediction.as_ref().is_some_and(|question| question.reveals_tables)
     }
 
     /// Whether the step has a question that is still open at `beat`.

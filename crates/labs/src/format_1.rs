@@ -152,7 +152,7 @@ fn add_named_tools(step: &mut Step) {
     let Some(task) = &mut step.task else { return };
     let text = [paragraphs(&step.prose), texts(task), paragraphs(&step.after)].concat().join(" ");
     let named = TOOLS.iter().filter(|tool| tool.button.is_some_and(|label| names_button(&text, label)));
-    task.outcome.tools.extend(named);
+    task.tools.extend(named);
 }
 
 /// Whether `text` names the button `label`. *Crash and lose disk* and *Crash inside this event* do not count as naming

@@ -101,7 +101,6 @@ impl Step {
 
 /// The view settings for a revealed answer or solution. Absent settings are derived from the run.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct AnswerView {
     pub focus: Vec<String>,
     /// `None` keeps the step's node state pictures.
@@ -110,22 +109,10 @@ pub struct AnswerView {
     pub from: Option<Ns>,
     /// The time at which the playhead stops.
     pub at: Option<Ns>,
-    pub(crate) question: Option<Question>,
+    /// The question that the picture answers.
+    pub question: Option<Question>,
     /// Whether to draw the answer or solution on the board. `None` follows the step's `look`.
-    pub(crate) board: Option<bool>,
-    /// Whether the choices keep the author's order instead of being shuffled (the question's `ordered` key). Stored
-    /// here because adding a field to [`Prediction`] would break code that constructs one.
-    pub(crate) keeps_choice_order: bool,
-    /// The kind of answer that the question takes. Stored here for the same reason.
-    pub(crate) answers: Answers,
-    pub(crate) marked_texts: MarkedTexts,
-    /// The tools that a task offers besides those that it needs.
-    pub(crate) tools: Vec<&'static Tool>,
-    pub(crate) task_question: Option<String>,
-    pub(crate) task_answer: Option<String>,
-    pub(crate) task_success: Option<String>,
-    /// Whether the step's tables come with the answer, which they would otherwise give away.
-    pub(crate) reveals_tables: bool,
+    pub board: Option<bool>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -175,6 +162,12 @@ pub struct Prediction {
     /// Whether the question tests reading the diagram, so the answer may be visible.
     pub reading: bool,
     pub outcome: AnswerView,
+    /// Whether the choices keep the author's order instead of being shuffled.
+    pub(crate) is_ordered: bool,
+    pub(crate) answers: Answers,
+    /// Whether the step's tables come with the answer, which they would otherwise give away.
+    pub(crate) reveals_tables: bool,
+    pub(crate) marked_texts: MarkedTexts,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -209,30 +202,21 @@ pub struct Task {
     /// Feedback for failed attempts. The first match is shown.
     pub misses: Vec<Miss>,
     pub late: Option<String>,
-    pub outcome: AnswerView,
-}
-
-impl Task {
     /// The goal as a question for a class, which cannot change the run.
-    pub fn question(&self) -> Option<&str> {
-        self.outcome.task_question.as_deref()
-    }
-
-    /// The author's sentence for a reader who has reached the goal.
-    pub fn success(&self) -> Option<&str> {
-        self.outcome.task_success.as_deref()
-    }
-
+    pub question: Option<String>,
     /// The solution in words, and why it works.
-    pub fn because(&self) -> Option<&str> {
-        self.outcome.task_answer.as_deref()
-    }
+    pub because: Option<String>,
+    /// The author's sentence for a reader who has reached the goal.
+    pub success: Option<String>,
+    pub outcome: AnswerView,
+    /// The tools that the task offers besides those that it needs.
+    pub(crate) tools: Vec<&'static Tool>,
+    pub(crate) marked_texts: MarkedTexts,
 }
 
 /// Feedback for a common mistake in a [`Task`]: `say` is shown if `when` holds in the reader's run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Miss {
     pub when: Predicate,
     pub say: String,

@@ -172,19 +172,13 @@ impl Step {
         if let Some(prediction) = &mut self.prediction {
             let reasons = prediction.choices.iter_mut().map(|choice| &mut choice.because);
             for text in reasons.chain([&mut prediction.question]) {
-                visit(text, &mut prediction.outcome.marked_texts);
+                visit(text, &mut prediction.marked_texts);
             }
         }
         if let Some(task) = &mut self.task {
-            let outcome = &mut task.outcome;
-            let optional = [
-                &mut task.hint,
-                &mut outcome.task_question,
-                &mut outcome.task_answer,
-                &mut outcome.task_success,
-            ];
+            let optional = [&mut task.hint, &mut task.question, &mut task.because, &mut task.success];
             for text in optional.into_iter().flatten().chain([&mut task.goal]) {
-                visit(text, &mut outcome.marked_texts);
+                visit(text, &mut task.marked_texts);
             }
         }
     }

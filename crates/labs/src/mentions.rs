@@ -28,7 +28,8 @@ impl Mentions {
 
     /// The words of a step's whole text, with its question and its task.
     pub fn of_all(step: &Step) -> Mentions {
-        let of_task = step.task.iter().flat_map(|task| [task.question(), task.because()]).flatten();
+        let of_task =
+            step.task.iter().flat_map(|task| [task.question.as_deref(), task.because.as_deref()]).flatten();
         let rest = Mentions::of(&of_task.collect::<Vec<_>>().join(" "));
         Mentions([Mentions::at_opening(step).0, Mentions::after_answer(step).0, rest.0].concat())
     }

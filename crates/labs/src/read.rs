@@ -20,7 +20,7 @@ use crate::head::{
 use crate::known::Known;
 use crate::lab::{AnswerView, Choice, Lab, Prediction, Step, Task, TaskKind};
 use crate::look::{Look, Picture};
-use crate::marks::{self, MarkReader};
+use crate::marks::{self, MarkReader, MarkedTexts};
 use crate::measure::Measure;
 use crate::panels::PANELS;
 use crate::practice::{ExerciseBlock, Practice};
@@ -335,7 +335,7 @@ impl<'a> Reader<'a> {
         let table = Table::new(block, (&self.scenario, self.entry), self.registry)?;
         if let Some(step) = self.step() {
             if let Some(question) = step.prediction.as_mut().filter(|_| step.tables.is_empty()) {
-                question.outcome.reveals_tables = true;
+                question.reveals_tables = true;
             }
             step.tables.push(table);
         }
@@ -353,20 +353,16 @@ impl<'a> Reader<'a> {
             choices.push(Choice { text: choice.text, given, when: choice.when, because: choice.because });
         }
         let PredictionBlock { question, reading, focus, state, from, at, .. } = block;
-        let keeps_choice_order =
-            block.ordered.unwrap_or_else(|| !self.has_marks && format_1::look_ordered(&choices));
-        let outcome = AnswerView {
-            focus,
-            state,
-            from,
-            at,
-            question: block.ask,
-            board: block.board,
-            keeps_choice_order,
+        let prediction = Prediction {
+            is_ordered: block.ordered.unwrap_or_else(|| !self.has_marks && format_1::look_ordered(&choices)),
+            question,
+            choices,
+            reading,
+            outcome: AnswerView { focus, state, from, at, question: block.ask, board: block.board },
             answers,
-            ..AnswerView::default()
+            reveals_tables: false,
+            marked_texts: MarkedTexts::new(),
         };
-        let prediction = Prediction { question, choices, reading, outcome };
         match self.step() {
             Some(Step { prediction: Some(_), .. }) => {
                 Err(TextError::new("a step has one prediction at most"))
@@ -404,59 +400,42 @@ impl<'a> Reader<'a> {
     }
 
     fn task(&mut self, source: &str, kind: TaskKind) -> Result<(), TextError> {
-        let TaskBlock {
-            ask,
-            goal,
-            when,
-            by,
-            without,
-            tools,
-            hint,
-            success,
-            question,
-            because,
-            solution,
-            miss: misses,
-            late,
-            board,
-            focus,
-            state,
-            from,
-            at,
-        } = parse(source)?;
-        let goal = match (kind, ask, goal) {
+        let block: TaskBlock = parse(source)?;
+        let goal = match (kind, block.ask, block.goal) {
             (TaskKind::Action, Some(words), None) | (TaskKind::Challenge, None, Some(words)) => words,
             (TaskKind::Action, ..) => return Err(TextError::new("an action has an `ask`, and no `goal`")),
             (TaskKind::Challenge, ..) => {
                 return Err(TextError::new("a challenge has a `goal`, and no `ask`"));
             }
         };
-        for when in misses.iter().map(|miss| &miss.when).chain([&when]) {
+        for when in block.miss.iter().map(|miss| &miss.when).chain([&block.when]) {
             self.names(source, when)?;
         }
-        let entries = scenario::entries(&solution, &self.scenario);
-        let solution = entries.map_err(|error| error.near(source, "solution"))?;
-        let tools: Result<_, _> = tools.iter().map(|name| tools::named(name)).collect();
-        let tools = tools.map_err(|why| TextError::new(why).near(source, "tools ="))?;
-        let outcome = AnswerView {
-            focus,
-            state,
-            from,
-            at,
-            board,
-            tools,
-            task_question: question,
-            task_answer: because,
-            task_success: success,
-            ..AnswerView::default()
+
+        let solution = scenario::entries(&block.solution, &self.scenario);
+        let tools: Result<_, _> = block.tools.iter().map(|name| tools::named(name)).collect();
+        let TaskBlock { focus, state, from, at, board, .. } = block;
+        let task = Task {
+            kind,
+            goal,
+            when: block.when,
+            hint: block.hint,
+            solution: solution.map_err(|error| error.near(source, "solution"))?,
+            misses: block.miss,
+            late: block.late,
+            question: block.question,
+            because: block.because,
+            success: block.success,
+            outcome: AnswerView { focus, state, from, at, question: None, board },
+            tools: tools.map_err(|why| TextError::new(why).near(source, "tools ="))?,
+            marked_texts: MarkedTexts::new(),
         };
         match self.step() {
             Some(Step { task: Some(_), .. }) => {
                 Err(TextError::new("a step has one action or challenge at most"))
             }
             Some(step) => {
-                let task = Task { kind, goal, when, hint, solution, misses, late, outcome };
-                step.task = Some(task.restricted(&by, &without));
+                step.task = Some(task.restricted(&block.by, &block.without));
                 Ok(())
             }
             None => Ok(()),

@@ -10,7 +10,7 @@ impl Prediction {
     /// The choices in the order for a reader with this seed, each with its index in [`Prediction::choices`].
     pub fn shuffled(&self, seed: u32) -> Vec<(usize, &Choice)> {
         let mut choices: Vec<_> = self.choices.iter().enumerate().collect();
-        if !self.outcome.keeps_choice_order {
+        if !self.is_ordered {
             choices.sort_by_key(|(_, choice)| {
                 let mut hasher = PortableHasher::default();
                 hasher.write(format!("{seed}\n{}\n{}", self.question, choice.text).as_bytes());

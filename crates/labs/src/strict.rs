@@ -112,7 +112,7 @@ impl Scenes<'_> {
             let mut wrong = question.choices.iter().filter(|choice| *choice != right);
             // A reader can find the answer by ruling out the wrong choices only if the question lists its choices.
             visible(&right.when)
-                || (question.outcome.answers.are_listed()
+                || (question.answers.are_listed()
                     && wrong.all(|choice| choice.given.is_empty() && visible(&choice.when)))
         };
         let decided = || {

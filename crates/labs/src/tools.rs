@@ -72,9 +72,8 @@ impl Lab {
             kinds.push("hold-all");
         }
 
-        let suits = |tool: &&Tool| {
-            task.outcome.tools.contains(tool) || tool.kinds.iter().any(|kind| kinds.contains(kind))
-        };
+        let suits =
+            |tool: &&Tool| task.tools.contains(tool) || tool.kinds.iter().any(|kind| kinds.contains(kind));
         Some(TOOLS.iter().filter(suits).collect())
     }
 }

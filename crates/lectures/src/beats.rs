@@ -226,7 +226,7 @@ pub fn step_text(lab: &Lab, index: usize, registry: &[ProtocolEntry]) -> Vec<Str
     if let Some(task) = &step.task {
         all.push(task.goal.clone());
         all.extend(task.hint.iter().map(|hint| format!("Hint: {hint}")));
-        all.extend(task.because().map(|because| format!("✓ {because}")));
+        all.extend(task.because.as_deref().map(|because| format!("✓ {because}")));
     }
     all.extend(paragraphs(&step.after));
     if index + 1 == lab.steps.len() {

@@ -140,7 +140,7 @@ fn of_step(beat: &LabBeat, scenes: &Scenes<'_>, registry: &[ProtocolEntry]) -> R
         pages.push(page(" · answer", text.collect(), drawn(StepBeat::Answer)?));
     }
     if let Some(task) = step.task.as_ref().filter(|task| !task.solution.is_empty()) {
-        let answer = task.because().or(task.hint.as_deref()).map(str::to_owned);
+        let answer = task.because.as_deref().or(task.hint.as_deref()).map(str::to_owned);
         let text = [format!("Task: {}", task.goal)].into_iter().chain(answer).collect();
         pages.push(page(" · solution", text, drawn(StepBeat::Solution)?));
     }

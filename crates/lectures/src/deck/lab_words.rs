@@ -50,7 +50,7 @@ pub(super) fn explanation(step: &Step) -> Option<String> {
     let is_alone = step.prediction.is_none() && step.tables.is_empty();
     let conclusion = Some(step.conclusion()).filter(|text| is_alone && !text.is_empty());
     let hint = task.hint.as_ref().map(|hint| format!("Hint: {hint}"));
-    task.because().map(|because| format!("Answer: {because}")).or(conclusion).or(hint)
+    task.because.as_deref().map(|because| format!("Answer: {because}")).or(conclusion).or(hint)
 }
 
 /// The beat whose slide shows the step's text. If a question lists no choices, its slide has space for the text, which
@@ -94,18 +94,18 @@ pub(super) fn word(slide: &mut Slide, beat: &LabBeat, scene: &Scene, now: Ns, re
             &question.question
         }
         (StepBeat::Goal, _, Some(task)) => {
-            text.extend(task.question().is_none().then(|| format!("How would you do this? {}", task.goal)));
-            task.question().unwrap_or(&step.title)
+            text.extend(task.question.is_none().then(|| format!("How would you do this? {}", task.goal)));
+            task.question.as_deref().unwrap_or(&step.title)
         }
         (StepBeat::Solution, _, Some(task)) => {
             let run = &*scene.run;
-            let decisive = scene.view.marked.filter(|_| task.because().is_none());
+            let decisive = scene.view.marked.filter(|_| task.because.is_none());
             text.extend(explanation(step));
             text.extend(decisive.map(|event| format!("The result: {}", words::event_title(run, event))));
 
             let script = task.solution.iter().map(|entry| words::entry(run, entry));
             slide.notes.extend(script.map(|entry| format!("A solution, at {entry}")));
-            task.question().unwrap_or(&step.title)
+            task.question.as_deref().unwrap_or(&step.title)
         }
         _ => &step.title,
     };

@@ -70,7 +70,7 @@ fn a_list_of_differences_goes_to_the_notes_and_the_author_hears_of_it() {
 fn each_task_of_the_course_has_a_question_and_an_answer() {
     for (id, text) in catalog() {
         for task in read(&id, text, all()).expect("a lab").steps.iter().flat_map(|step| &step.task) {
-            assert!(task.question().is_some() && task.because().is_some(), "{id}: {}", task.goal);
+            assert!(task.question.is_some() && task.because.is_some(), "{id}: {}", task.goal);
         }
     }
 }

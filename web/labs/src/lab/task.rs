@@ -41,7 +41,7 @@ pub fn Task(props: &Props) -> Html {
     let (onsolution, onagain) =
         (props.onsolution.reform(|_: MouseEvent| ()), props.onagain.reform(|_: MouseEvent| ()));
     let has_missed = matches!(&props.verdict, Verdict::NotYet(why) if !why.is_empty());
-    let success = task.success().filter(|_| props.verdict == Verdict::Done);
+    let success = task.success.as_deref().filter(|_| props.verdict == Verdict::Done);
     let summary = success.map(marked).or_else(|| Some(props.outcome.as_ref()?.summary.as_deref()?.into()));
     let (title, label) = match task.kind {
         TaskKind::Action => ("Try it", "Action"),

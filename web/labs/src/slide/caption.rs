@@ -178,7 +178,7 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
 fn deeds(known: &LoadedLab, step: usize) -> Vec<String> {
     let task = known.lab.steps.get(step).and_then(|step| step.task.as_ref());
     let Some(task) = task.filter(|task| !task.solution.is_empty()) else { return Vec::new() };
-    if let Some(because) = task.because() {
+    if let Some(because) = &task.because {
         return vec![because.replace(['*', '`'], "")];
     }
 
