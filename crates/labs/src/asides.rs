@@ -3,10 +3,10 @@
 use crate::error::instead;
 use crate::lab::Step;
 use crate::marks::Markup;
-use crate::prose::Block;
+use crate::prose::{Block, Inline};
 
-#[derive(Clone, Copy)]
-pub(crate) enum Aside {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Aside {
     Command,
     Differences,
     Limits,
@@ -15,14 +15,14 @@ pub(crate) enum Aside {
 impl Aside {
     const ALL: [Aside; 3] = [Aside::Command, Aside::Differences, Aside::Limits];
 
-    pub fn named(name: &str) -> Result<Aside, String> {
+    pub(crate) fn named(name: &str) -> Result<Aside, String> {
         let found = Aside::ALL.into_iter().find(|aside| aside.name() == name);
         found.ok_or_else(|| {
             format!("there is no fold `{name}`: {}", instead(name, Aside::ALL.map(Aside::name)))
         })
     }
 
-    pub fn name(self) -> &'static str {
+    fn name(self) -> &'static str {
         match self {
             Aside::Command => "command",
             Aside::Differences => "differences",
@@ -38,13 +38,13 @@ impl Aside {
         }
     }
 
-    pub fn mark(self, block: &mut Block) {
+    pub(crate) fn mark(self, block: &mut Block) {
         match block {
-            Block::Paragraph(content) => content.push(Markup::Fold(self).inline()),
+            Block::Paragraph(content) => content.push(Inline::Mark(Markup::Fold(self))),
             Block::List { items, .. } => {
                 for block in items.iter_mut().flatten() {
                     if let Block::Paragraph(content) = block {
-                        content.push(Markup::ListFold(self).inline());
+                        content.push(Inline::Mark(Markup::ListFold(self)));
                     }
                 }
             }
@@ -53,7 +53,7 @@ impl Aside {
     }
 
     fn marks(self, block: &Block) -> bool {
-        let has = |block: &Block, mark: Markup| matches!(block, Block::Paragraph(it) if it.contains(&mark.inline()));
+        let has = |block: &Block, mark: Markup| matches!(block, Block::Paragraph(it) if it.contains(&Inline::Mark(mark)));
         match block {
             Block::List { items, .. } => {
                 items.iter().flatten().any(|block| has(block, Markup::ListFold(self)))

@@ -97,25 +97,26 @@ impl Filter {
     }
 
     fn paragraph(&mut self, content: &mut Vec<Inline>) {
-        let starts = [Markup::Direction.inline(), Markup::GuessedDirection.inline()];
-        let end = Markup::DirectionEnd.inline();
-
         let mut is_after_space = true;
         let mut inlines = std::mem::take(content).into_iter().peekable();
         while let Some(inline) = inlines.next() {
-            if !starts.contains(&inline) {
+            if !matches!(inline, Inline::Mark(Markup::Direction | Markup::GuessedDirection)) {
                 let last = plain(std::slice::from_ref(&inline)).pop();
                 is_after_space = last.map_or(is_after_space, char::is_whitespace);
                 content.push(inline);
                 continue;
             }
 
+            let end = Inline::Mark(Markup::DirectionEnd);
             let mut direction: Vec<Inline> = inlines.by_ref().take_while(|inline| *inline != end).collect();
             self.directions.push(plain(&direction).trim().to_owned());
-            self.has_guesses |= inline == Markup::GuessedDirection.inline();
+            self.has_guesses |= inline == Inline::Mark(Markup::GuessedDirection);
 
-            // Keep the links without words that were inside the direction: they stand for pauses and folds.
-            direction.retain(|inline| matches!(inline, Inline::Link { content, .. } if content.is_empty()));
+            // Keep the folds and the pauses that were inside the direction.
+            direction.retain(|inline| match inline {
+                Inline::Link { content, .. } => content.is_empty(),
+                other => matches!(other, Inline::Mark(_)),
+            });
             content.extend(direction);
             if is_after_space && let Some(Inline::Text(next)) = inlines.peek_mut() {
                 *next = next.trim_start().to_owned();

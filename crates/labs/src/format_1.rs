@@ -57,12 +57,12 @@ fn with_directions(content: &[Inline], has_controls: bool) -> Option<Vec<Inline>
     let mut marked = Vec::new();
     for mut sentence in sentences(content) {
         if is_direction(&sentence, has_controls) {
-            sentence.insert(0, Markup::GuessedDirection.inline());
-            sentence.push(Markup::DirectionEnd.inline());
+            sentence.insert(0, Inline::Mark(Markup::GuessedDirection));
+            sentence.push(Inline::Mark(Markup::DirectionEnd));
         }
         sentence.into_iter().for_each(|inline| append(&mut marked, inline));
     }
-    marked.contains(&Markup::DirectionEnd.inline()).then_some(marked)
+    marked.contains(&Inline::Mark(Markup::DirectionEnd)).then_some(marked)
 }
 
 fn is_direction(sentence: &[Inline], has_controls: bool) -> bool {

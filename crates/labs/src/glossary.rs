@@ -108,7 +108,7 @@ fn words_of(content: &[Inline]) -> Vec<&str> {
         match inline {
             Inline::Text(text) => words.push(text.as_str()),
             Inline::Emphasis(content) | Inline::Strong(content) => words.extend(words_of(content)),
-            Inline::Code(_) | Inline::Link { .. } => {}
+            Inline::Code(_) | Inline::Link { .. } | Inline::Mark(_) => {}
         }
     }
     words

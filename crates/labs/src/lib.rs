@@ -75,6 +75,7 @@ pub mod typed;
 mod world;
 
 pub use answers::{AnswerKind, GAVE_UP};
+pub use asides::Aside;
 pub use attempt::Attempt;
 pub use beats::StepBeat;
 pub use by_protocol::{LabRuns, labs_of, labs_practising, main_lab};
@@ -93,7 +94,7 @@ pub use judge::{Judge, end};
 pub use lab::{AnswerView, Choice, Lab, Miss, Prediction, Selection, Step, Task, TaskKind};
 pub use lessons::{Lesson, OFFERED, Stop, lessons};
 pub use look::{Look, Picture};
-pub use marks::DIRECTION_TAGS;
+pub use marks::{DIRECTION_TAGS, Markup};
 pub use measure::{Calls, Measure};
 pub use pauses::Pause;
 pub use place::Place;

@@ -1,8 +1,5 @@
 //! An author's marks. `<page>…</page>` surrounds a *direction*: text that tells the reader how to work the page, such
 //! as "Click A". `<!-- fold: limits -->` precedes an *aside*, which the page folds away.
-//!
-//! In parsed prose a mark is a link without words, as a pause is, so renderers show nothing for it. A variant of its
-//! own would break code that matches on [`Inline`].
 
 use std::collections::BTreeMap;
 
@@ -13,7 +10,7 @@ use toml::de::{DeTable, DeValue};
 use crate::asides::Aside;
 use crate::error::TextError;
 use crate::lab::Step;
-use crate::prose::{Builder, Inline, Target, plain};
+use crate::prose::{Builder, Inline, plain};
 
 const OPEN: &str = "<page>";
 const CLOSE: &str = "</page>";
@@ -28,8 +25,8 @@ const TAG_ALONE_ERROR: &str = "write `<page>` and `</page>` on the same line as 
 const STRAY_FOLD: &str =
     "a fold's mark goes on a line of its own, before a paragraph or a whole list of a step";
 
-#[derive(Clone, Copy)]
-pub(crate) enum Markup {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Markup {
     Direction,
     /// The start of a direction that was guessed from its wording, in a lab of format 1, which has no marks.
     GuessedDirection,
@@ -37,19 +34,6 @@ pub(crate) enum Markup {
     Fold(Aside),
     /// Marks a paragraph inside a list that is folded away as a whole.
     ListFold(Aside),
-}
-
-impl Markup {
-    pub fn inline(self) -> Inline {
-        let name = match self {
-            Markup::Direction => "direction",
-            Markup::GuessedDirection => "guessed-direction",
-            Markup::DirectionEnd => "direction-end",
-            Markup::Fold(aside) => aside.name(),
-            Markup::ListFold(aside) => &format!("{}-list", aside.name()),
-        };
-        Inline::Link { to: Target::Lab(format!("mark/{name}")), content: Vec::new() }
-    }
 }
 
 /// For each text of a question or a task that contains directions, maps the plain text to the same text with its marks.
@@ -118,12 +102,12 @@ impl MarkReader {
         }
         if tag == CLOSE {
             self.open.take().ok_or_else(|| error(at, UNOPENED_TAG_ERROR))?;
-            return Ok(Markup::DirectionEnd.inline());
+            return Ok(Inline::Mark(Markup::DirectionEnd));
         }
 
         self.finish()?;
         self.open = Some(at);
-        Ok(Markup::Direction.inline())
+        Ok(Inline::Mark(Markup::Direction))
     }
 }
 
@@ -187,7 +171,7 @@ impl Step {
     /// marked texts, and replaces the text with its plain form.
     pub(crate) fn mark_texts(&mut self, find: impl Fn(&str) -> Option<Vec<Inline>>) {
         self.each_text(|text, marked| {
-            if let Some(content) = find(text).filter(|it| it.contains(&Markup::DirectionEnd.inline())) {
+            if let Some(content) = find(text).filter(|it| it.contains(&Inline::Mark(Markup::DirectionEnd))) {
                 *text = plain(&content);
                 marked.insert(text.clone(), content);
             }

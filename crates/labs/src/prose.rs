@@ -6,6 +6,7 @@ use pulldown_cmark::{Event, Tag, TagEnd};
 
 use crate::asides::Aside;
 use crate::error::TextError;
+use crate::marks::Markup;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Block {
@@ -22,11 +23,13 @@ pub enum Inline {
     Code(String),
     Emphasis(Vec<Inline>),
     Strong(Vec<Inline>),
-    /// Without content, a pause or another mark of the author's, which is not shown.
+    /// Without content, a pause, which is not shown.
     Link {
         to: Target,
         content: Vec<Inline>,
     },
+    /// An author's mark, which is not shown.
+    Mark(Markup),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -198,6 +201,7 @@ pub(crate) fn plain(content: &[Inline]) -> String {
     let text = |inline: &Inline| match inline {
         Inline::Text(text) | Inline::Code(text) => text.clone(),
         Inline::Emphasis(content) | Inline::Strong(content) | Inline::Link { content, .. } => plain(content),
+        Inline::Mark(_) => String::new(),
     };
     content.iter().map(text).collect()
 }

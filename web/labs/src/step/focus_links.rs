@@ -93,7 +93,7 @@ fn in_inline(inline: &Inline) -> Vec<&Target> {
         Inline::Link { content, .. } if content.is_empty() => Vec::new(),
         Inline::Link { to, .. } => vec![to],
         Inline::Emphasis(content) | Inline::Strong(content) => content.iter().flat_map(in_inline).collect(),
-        Inline::Text(_) | Inline::Code(_) => Vec::new(),
+        Inline::Text(_) | Inline::Code(_) | Inline::Mark(_) => Vec::new(),
     }
 }
 

@@ -91,6 +91,7 @@ impl<'a> ProseRenderer<'a> {
             }
             Inline::Code(text) => html! { <code translate="no">{ text }</code> },
             // A link without text is the author's marker for a pause (see `lab/build_up.rs`), and renders nothing.
+            Inline::Mark(_) => Html::default(),
             Inline::Link { content, .. } if content.is_empty() => Html::default(),
             Inline::Emphasis(content) => html! { <em>{ self.inlines(content) }</em> },
             Inline::Strong(content) => html! { <strong>{ self.inlines(content) }</strong> },

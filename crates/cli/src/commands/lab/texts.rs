@@ -204,6 +204,7 @@ fn inlines(content: &[Inline]) -> String {
         Inline::Code(text) => format!("<code translate=\"no\">{}</code>", escape_markup(text)),
         Inline::Emphasis(content) => format!("<em>{}</em>", inlines(content)),
         Inline::Strong(content) => format!("<strong>{}</strong>", inlines(content)),
+        Inline::Mark(_) => String::new(),
         Inline::Link { to, content } => match to {
             Target::Lab(_) if content.is_empty() => String::new(),
             Target::Lab(id) => format!("<a href=\"#{}\">{}</a>", escape_markup(id), inlines(content)),
