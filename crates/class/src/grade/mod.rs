@@ -17,11 +17,12 @@ use lightcone_sim::session::Progress;
 use self::programs::Checked;
 pub use self::programs::Marking;
 pub use self::score::{PartScore, Score};
-use crate::assignment::{PROGRAM, PUZZLE};
 use crate::program::Problem;
 use crate::puzzle::Referee;
 use crate::question::Question;
-use crate::{Assignment, CAVEAT, Edits, Exercise, Grades, HandIn, Homework, Part, Points, Row, Upload, tidy};
+use crate::{
+    Assignment, CAVEAT, Edits, Exercise, Grades, HandIn, Part, Points, Row, Upload, exercise_seed, tidy,
+};
 
 /// The event limit for replaying a student's run.
 pub const MAX_EVENTS: u64 = 200_000;
@@ -42,22 +43,23 @@ pub struct Item {
 impl Item {
     /// The name of the programming exercise, if the item is one.
     pub fn program(&self) -> Option<&str> {
-        if let Subject::Task(id, _) = &self.subject { id.strip_prefix(PROGRAM) } else { None }
+        if let Subject::Program(name) = &self.subject { Some(name) } else { None }
     }
 
     /// The name of the puzzle, if the item is one.
     pub fn puzzle(&self) -> Option<&str> {
-        if let Subject::Task(id, _) = &self.subject { id.strip_prefix(PUZZLE) } else { None }
+        if let Subject::Puzzle(name) = &self.subject { Some(name) } else { None }
     }
 }
 
-/// The kind of an item. Questions and tasks hold a lab id and a step index, counted from 0. Programming exercises and
-/// puzzles are tasks: see [`Item::program`] and [`Item::puzzle`].
+/// The kind of an item. Questions and tasks hold a lab id and a step index, counted from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Subject {
     Question(String, usize),
     Task(String, usize),
     Exercise(Practice),
+    Program(String),
+    Puzzle(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,7 +86,6 @@ impl From<Mark> for Cell {
 pub struct Grader {
     pub assignment: Assignment,
     pub items: Vec<Item>,
-    version: u32,
     /// By item id.
     points: BTreeMap<String, Points>,
     /// The assigned programming exercises, by name.
@@ -116,20 +117,10 @@ impl Grader {
         labs: BTreeMap<String, Rc<Lab>>,
         registry: &[ProtocolEntry],
     ) -> Result<Grader, String> {
-        Grader::for_homework(Homework::of_version_1(assignment), labs, registry)
-    }
-
-    /// Like [`Grader::new`], for an assignment of any version.
-    pub fn for_homework(
-        homework: Homework,
-        labs: BTreeMap<String, Rc<Lab>>,
-        registry: &[ProtocolEntry],
-    ) -> Result<Grader, String> {
-        homework.validate(registry)?;
+        assignment.validate(registry)?;
         let mut grader = Grader {
-            assignment: homework.assignment.clone(),
+            assignment: assignment.clone(),
             items: Vec::new(),
-            version: homework.version,
             points: BTreeMap::new(),
             problems: BTreeMap::new(),
             puzzles: BTreeMap::new(),
@@ -141,16 +132,17 @@ impl Grader {
             seed: 1,
         };
 
-        for (part, &points) in homework.assignment.parts.iter().zip(&homework.points) {
+        for (part, &points) in assignment.parts.iter().zip(&assignment.points) {
+            let missing = |name| format!("`{name}` is missing");
             match part {
+                Part::Lab(id) => grader.add_lab(id, points)?,
                 Part::Exercise(practice) => grader.add_exercise(*practice, points)?,
-                Part::Lab(id) if let Some(puzzle) = homework.puzzle(id) => {
-                    grader.add_puzzle(id, puzzle, points)?
+                Part::Program(name) => {
+                    grader.add_program(assignment.problem(name).ok_or_else(|| missing(name))?, points)
                 }
-                Part::Lab(id) => match homework.problem(id) {
-                    Some(problem) => grader.add_program(problem, points),
-                    None => grader.add_lab(id, points)?,
-                },
+                Part::Puzzle(name) => {
+                    grader.add_puzzle(name, assignment.puzzle(name).ok_or_else(|| missing(name))?, points)?
+                }
             }
         }
         Ok(grader)
@@ -179,9 +171,9 @@ impl Grader {
         let item = Item {
             id: format!("program {}", problem.name),
             title: problem.title.clone(),
-            subject: Subject::Task(format!("{PROGRAM}{}", problem.name), 0),
+            subject: Subject::Program(problem.name.clone()),
         };
-        let of_parts = (self.version > 1).then(|| Points::from(problem.points()));
+        let of_parts = (self.assignment.version > 1).then(|| Points::from(problem.points()));
         self.add(item, points.or(of_parts));
         self.problems.insert(problem.name.clone(), problem);
     }
@@ -215,20 +207,10 @@ impl Grader {
         Grader { seed, checked: RefCell::default(), ..self }
     }
 
-    /// The version of the assignment.
-    pub fn version(&self) -> u32 {
-        self.version
-    }
-
-    /// The number of hidden cases that this copy of the assignment lacks.
-    pub fn withheld(&self) -> usize {
-        self.problems.values().map(Problem::withheld).sum()
-    }
-
     /// An error message with advice if this is the students' copy of the assignment, which cannot grade because it
     /// lacks the hidden cases.
     pub fn refusal(&self) -> Option<&'static str> {
-        (self.withheld() > 0).then_some(
+        (self.assignment.withheld() > 0).then_some(
             "This is the students' copy of the assignment, which lacks the hidden cases. Grade with your own file",
         )
     }
@@ -240,13 +222,21 @@ impl Grader {
 
     pub fn exercise(&self, item: &Item, student: &str) -> Option<Exercise> {
         let Subject::Exercise(practice) = item.subject else { return None };
-        practice.topic().is_none().then(|| Exercise::new(practice, self.assignment.seed(student, &item.id)))
+        practice
+            .topic()
+            .is_none()
+            .then(|| Exercise::new(practice, exercise_seed(&self.assignment.title, student, &item.id)))
     }
 
     /// Like [`Grader::exercise`], for an exercise on a protocol.
     pub fn question(&self, item: &Item, student: &str) -> Option<Question> {
         let Subject::Exercise(practice) = item.subject else { return None };
-        Question::new(practice.topic()?, self.assignment.seed(student, &item.id), &self.registry).ok()
+        Question::new(
+            practice.topic()?,
+            exercise_seed(&self.assignment.title, student, &item.id),
+            &self.registry,
+        )
+        .ok()
     }
 
     pub fn grade(&self, grades: &mut Grades, file: &str, bytes: &[u8]) {

@@ -92,7 +92,7 @@ impl Grader {
         let problem = self.problem(item)?;
         let source = work.answers.get(&item.id)?.first()?;
         // The exercise's starter program may pass some parts, but that is not the student's work.
-        let is_untouched = self.version > 1 && is_same_program(source, &problem.start);
+        let is_untouched = self.assignment.version > 1 && is_same_program(source, &problem.start);
         (!source.is_empty() && !is_untouched).then_some(source)
     }
 
@@ -159,7 +159,7 @@ impl Grader {
             source,
             entry: self.registry.iter().find(|entry| entry.is_program())?,
             seed: self.seed,
-            has_parts: self.version > 1,
+            has_parts: self.assignment.version > 1,
         })
     }
 

@@ -3,20 +3,18 @@
 use std::rc::Rc;
 
 use super::{Cell, Grader, Item, Mark, Subject};
-use crate::assignment::PUZZLE;
-use crate::homework::referee;
+use crate::assignment::referee;
 use crate::puzzle::{Puzzle, Referee};
 use crate::{HandIn, Points, tidy};
 
 impl Grader {
     pub(super) fn add_puzzle(
         &mut self,
-        id: &str,
+        name: &str,
         puzzle: Puzzle,
         points: Option<Points>,
     ) -> Result<(), String> {
-        let name = id.trim_start_matches(PUZZLE);
-        let subject = Subject::Task(id.to_owned(), 0);
+        let subject = Subject::Puzzle(name.to_owned());
         self.add(Item { id: format!("puzzle {name}"), title: puzzle.title.clone(), subject }, points);
         self.puzzles.insert(name.to_owned(), referee(name, puzzle, &self.registry)?);
         Ok(())

@@ -55,7 +55,7 @@ impl Grader {
     }
 
     fn unearned_parts(&self, item: &Item, report: &Report) -> Vec<PartScore> {
-        if self.version == 1 {
+        if self.assignment.version == 1 {
             return Vec::new();
         }
 
@@ -71,7 +71,7 @@ impl Grader {
         for (place, row) in grades.rows.iter().enumerate() {
             for item in &self.items {
                 let Some(checked) = self.checked(item, &row.work) else { continue };
-                if self.version == 1 && checked.cell.mark != Mark::Right {
+                if self.assignment.version == 1 && checked.cell.mark != Mark::Right {
                     continue;
                 }
 

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_class::program::Problem;
-use lightcone_class::{Assignment, Grader, Grades, HandIn, Homework, Linked, Mark};
+use lightcone_class::{Assignment, Grader, Grades, HandIn, Linked, Mark};
 use lightcone_protocols::{all, find};
 
 const WEEK: &str = "assignment 2\ntitle Week 6\n# SECRET remark\nprogram tally points 10 # SECRET\n";
@@ -59,14 +59,14 @@ fn files() -> [String; 4] {
 }
 
 fn own_text() -> String {
-    Homework::with_exercise(WEEK, "tally", &files())
+    Assignment::with_exercise(WEEK, "tally", &files())
 }
 
 fn grader(text: &str) -> Grader {
-    let homework = Homework::read(text).unwrap();
+    let homework = Assignment::read(text).unwrap();
     let lab = |id: &str| lightcone_labs::read(id, lightcone_labs::find(id).unwrap(), all()).unwrap();
-    let labs = homework.assignment.labs().map(|id| (id.to_owned(), Rc::new(lab(id)))).collect();
-    Grader::for_homework(homework, labs, all()).unwrap()
+    let labs = homework.labs().map(|id| (id.to_owned(), Rc::new(lab(id)))).collect();
+    Grader::new(homework, labs, all()).unwrap()
 }
 
 fn graded(grader: &Grader, works: &[HandIn]) -> Grades {
@@ -97,8 +97,8 @@ fn each_item_has_the_points_of_its_line() {
 #[test]
 fn version_1_keeps_one_point_an_item_and_its_table() {
     let text = "assignment 1\n# A remark\ntitle Ten points\nprogram counter # points 5\nexercise cut\n";
-    let homework = Homework::read_with(text, |_| Ok(Some(files()))).unwrap();
-    assert_eq!(homework.assignment, Assignment::read(text).unwrap());
+    let homework = Assignment::read_with(text, |_| Ok(Some(files()))).unwrap();
+    assert_eq!(homework, Assignment::read(text).unwrap());
     assert_eq!(homework.for_students(), "assignment 1\ntitle Ten points\nprogram counter\nexercise cut\n");
 
     let grader = grader(text);
@@ -132,17 +132,17 @@ fn a_bad_line_gets_advice() {
         (2, "file lock/task.toml", "Add the line `program lock`"),
         (2, "program lock\nfile lock/task.toml", "`file lock/rules.js` is missing"),
     ] {
-        let bad = Homework::read(&format!("assignment {version}\ntitle T\n{line}")).unwrap_err();
+        let bad = Assignment::read(&format!("assignment {version}\ntitle T\n{line}")).unwrap_err();
         assert!(bad.line == 3 && bad.text.contains(advice), "{line}: {bad}");
     }
-    assert!(Homework::read("assignment 3").unwrap_err().text.contains("has version 3"));
+    assert!(Assignment::read("assignment 3").unwrap_err().text.contains("has version 3"));
 }
 
 #[test]
 fn an_own_exercise_cannot_take_a_name_of_the_course() {
     let text = "assignment 2\ntitle T\nprogram raft";
-    let beside = Homework::read_with(text, |_| Ok(Some(files())));
-    let carried = Homework::read(&Homework::with_exercise(text, "raft", &files()));
+    let beside = Assignment::read_with(text, |_| Ok(Some(files())));
+    let carried = Assignment::read(&Assignment::with_exercise(text, "raft", &files()));
     for read in [beside, carried] {
         assert!(read.unwrap_err().text.contains("such as `my-raft`"));
     }
@@ -150,12 +150,12 @@ fn an_own_exercise_cannot_take_a_name_of_the_course() {
 
 #[test]
 fn a_text_carries_a_folder_unchanged_and_adding_it_again_replaces_it() {
-    let beside = Homework::read_with(WEEK, |_| Ok(Some(files()))).unwrap();
-    assert_eq!(Homework::read(&own_text().replace('\n', "\r\n")).unwrap(), beside);
+    let beside = Assignment::read_with(WEEK, |_| Ok(Some(files()))).unwrap();
+    assert_eq!(Assignment::read(&own_text().replace('\n', "\r\n")).unwrap(), beside);
 
-    let outdated = Homework::with_exercise(WEEK, "tally", &["old"; 4].map(str::to_owned));
-    assert_eq!(Homework::with_exercise(&outdated, "tally", &files()), own_text());
-    assert_eq!(grader(&Homework::with_exercise(&own_text(), "second", &files())).items.len(), 2);
+    let outdated = Assignment::with_exercise(WEEK, "tally", &["old"; 4].map(str::to_owned));
+    assert_eq!(Assignment::with_exercise(&outdated, "tally", &files()), own_text());
+    assert_eq!(grader(&Assignment::with_exercise(&own_text(), "second", &files())).items.len(), 2);
 }
 
 fn linked(fragment: &str) -> Linked {
@@ -165,7 +165,7 @@ fn linked(fragment: &str) -> Linked {
 #[test]
 fn a_link_says_that_it_was_cut_wherever_it_ends() {
     for text in ["assignment 1\ntitle Révision\nexercise cut\nexercise vector 5\n", &own_text()] {
-        let fragment = Homework::read(text).unwrap().fragment();
+        let fragment = Assignment::read(text).unwrap().fragment();
         assert_eq!(linked(&fragment).warning(), None);
         for end in "#homework?".len()..fragment.len() {
             assert_eq!(linked(&fragment[..end]), Linked::Cut, "{}", &fragment[..end]);
@@ -187,7 +187,7 @@ fn a_released_link_opens_unless_it_is_surely_cut() {
 
 #[test]
 fn nothing_that_students_get_has_a_hidden_case_or_the_solution() {
-    let homework = Homework::read(&own_text()).unwrap();
+    let homework = Assignment::read(&own_text()).unwrap();
     let lecturer = grader(&own_text());
     let item = &lecturer.items[0];
     let problem = lecturer.problem(item).unwrap();
@@ -215,8 +215,8 @@ fn nothing_that_students_get_has_a_hidden_case_or_the_solution() {
 
 #[test]
 fn the_students_copy_has_the_points_but_cannot_grade() {
-    let text = Homework::read(&own_text()).unwrap().for_students();
-    assert_eq!(Homework::read(&text).unwrap().for_students(), text);
+    let text = Assignment::read(&own_text()).unwrap().for_students();
+    assert_eq!(Assignment::read(&text).unwrap().for_students(), text);
 
     let copy = grader(&text);
     let shares: Vec<String> =

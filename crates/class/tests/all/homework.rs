@@ -48,7 +48,8 @@ fn grades(grader: &Grader, files: &[String]) -> Grades {
 #[test]
 fn an_assignment_reads_as_people_type_it_and_errors_name_their_line() {
     let typed = "# For Friday\n\nAssignment 1\r\n  TITLE:  Week   3\nLab\tClocks/Vector # hard\nexercise: Lamport\nExercise lamport  5 \n";
-    assert_eq!(Assignment::read(typed), Assignment::read(WEEK));
+    let [typed, tidy] = [typed, WEEK].map(|text| Assignment::read(text).unwrap());
+    assert_eq!((typed.title, typed.notes, typed.parts), (tidy.title, tidy.notes, tidy.parts));
     for (line, says) in [
         ("exercise vektor", "line 6: there is no exercise `vektor`: did you mean `vector`?"),
         ("exercise cut 9", "line 6: an exercise's size is from 3 to 8"),
@@ -59,7 +60,6 @@ fn an_assignment_reads_as_people_type_it_and_errors_name_their_line() {
         let error = Assignment::read(&format!("{WEEK}{line}")).unwrap_err().to_string();
         assert!(error.starts_with(says), "{error}");
     }
-    assert!(Assignment::read("assignment 2").unwrap_err().text.contains("has version 2"));
 }
 
 #[test]

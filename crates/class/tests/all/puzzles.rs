@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_class::puzzle::{Puzzle, Referee, Rung, key, ladder};
-use lightcone_class::{Grader, HandIn, Homework, Mark};
+use lightcone_class::{Assignment, Grader, HandIn, Mark};
 use lightcone_moves::Demo;
 use lightcone_protocols::all;
 use lightcone_sim::rules::VARIANT;
@@ -139,12 +139,12 @@ fn an_assignment_hides_its_own_solution_and_grades_by_playing_the_moves() {
         "assignment 2\ntitle Week 5\npuzzle two-leaders points 2\npuzzle again\nfile again.moves\n| {}",
         OWN.replace('\n', "\n| ")
     );
-    let for_students = Homework::read(&text).unwrap().for_students();
+    let for_students = Assignment::read(&text).unwrap().for_students();
     let has_secret = ["B crashes", "B restarts", "B forgets"].iter().any(|it| for_students.contains(it));
     assert!(for_students.contains("| par: 3") && !has_secret, "{for_students}");
 
     for text in [text, for_students] {
-        let grader = Grader::for_homework(Homework::read(&text).unwrap(), BTreeMap::new(), all()).unwrap();
+        let grader = Grader::new(Assignment::read(&text).unwrap(), BTreeMap::new(), all()).unwrap();
         let scores = |moves: &str| {
             let answers = grader.items.iter().map(|item| (item.id.clone(), vec![moves.to_owned()])).collect();
             let work = HandIn { answers, ..HandIn::default() };
@@ -158,6 +158,6 @@ fn an_assignment_hides_its_own_solution_and_grades_by_playing_the_moves() {
         assert_eq!(scores(" ")[0].mark, Mark::Missing);
     }
 
-    let bad = Homework::read("assignment 1\ntitle Week 5\npuzzle three-leaders").unwrap_err();
+    let bad = Assignment::read("assignment 1\ntitle Week 5\npuzzle three-leaders").unwrap_err();
     assert!(bad.line == 3 && bad.text.contains("no puzzle `three-leaders`"), "{bad}");
 }

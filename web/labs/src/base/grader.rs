@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::{Grader, Homework, Part};
+use lightcone_class::{Assignment, Grader, Part};
 use lightcone_protocols::chunk;
 use lightcone_web::state::code;
 use lightcone_web::state::opening::Opening;
@@ -10,16 +10,16 @@ use lightcone_web::state::opening::Opening;
 use crate::base::course::{self, describe_refusal};
 
 pub async fn load(text: &str, seed: u64) -> Result<Grader, String> {
-    let homework = Homework::read(text).map_err(|bad| bad.to_string())?;
+    let homework = Assignment::read(text).map_err(|bad| bad.to_string())?;
     let mut labs = BTreeMap::new();
-    for id in homework.assignment.labs() {
+    for id in homework.labs() {
         let known = course::fetch(&id.into()).await.map_err(|why| {
             format!("The lab {id} could not be loaded: {}. Reload to try again.", describe_refusal(&why).1)
         })?;
         labs.insert(id.to_owned(), known.lab);
     }
 
-    for part in &homework.assignment.parts {
+    for part in &homework.parts {
         if let Part::Exercise(practice) = part
             && let Some(topic) = practice.topic()
         {
@@ -29,17 +29,17 @@ pub async fn load(text: &str, seed: u64) -> Result<Grader, String> {
         }
     }
     fetch_code(&homework).await?;
-    Grader::for_homework(homework, labs, &code::loaded()).map(|grader| grader.with_seed(seed))
+    Grader::new(homework, labs, &code::loaded()).map(|grader| grader.with_seed(seed))
 }
 
 /// Finds the errors that would keep students from opening the homework. Needs none of its labs.
-pub async fn validate(homework: &Homework) -> Result<(), String> {
+pub async fn validate(homework: &Assignment) -> Result<(), String> {
     fetch_code(homework).await?;
     homework.validate(&code::loaded())
 }
 
 /// Fetches the code that the homework's puzzles and programs run on.
-async fn fetch_code(homework: &Homework) -> Result<(), &'static str> {
+async fn fetch_code(homework: &Assignment) -> Result<(), &'static str> {
     for puzzle in homework.puzzles() {
         // Validation reports an error in the text, with its place.
         let Ok(start) = Opening::Moves(puzzle.given()).document() else { continue };

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_class::program::FILES;
-use lightcone_class::{Assignment, Homework, MAX_BYTES, Upload};
+use lightcone_class::{Assignment, MAX_BYTES, Upload};
 use lightcone_web::state::storage::Store;
 use yew::prelude::*;
 
@@ -114,11 +114,11 @@ impl Desk {
         let parent = path.trim_end_matches(|c| c != '/');
         let mut whole = text.to_owned();
         let mut used = Vec::new();
-        let read = Homework::read_with(text, |name| {
+        let read = Assignment::read_with(text, |name| {
             let folder = format!("{parent}{name}");
             let found = read_folder(files, &folder)?;
             if let Some(found) = &found {
-                whole = Homework::with_exercise(&whole, name, found);
+                whole = Assignment::with_exercise(&whole, name, found);
                 used.push(folder);
             }
             Ok(found)
@@ -126,7 +126,7 @@ impl Desk {
 
         // An assignment in a folder or an archive can be a student's upload, so it never replaces the lecturer's.
         if let Some(open) = self.text.as_ref().filter(|_| !parent.is_empty()) {
-            if *open != whole && !Homework::read(open).is_ok_and(|open| open.for_students() == whole) {
+            if *open != whole && !Assignment::read(open).is_ok_and(|open| open.for_students() == whole) {
                 self.refusal =
                     Some(format!("{path} is another homework file. To grade by it, open it on its own."));
             }

@@ -9,12 +9,14 @@ use lightcone_web::base::hooks::reveal::use_reveal;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::routes::lab::stage;
+use lightcone_web::sandbox::puzzle;
 use yew::prelude::*;
 
 use super::exercise::Sheet;
 use super::homework::Shared;
 use super::marking::{State, Table, use_marking};
 use super::practice::QuestionSheet;
+use crate::route::PROGRAM;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -48,13 +50,13 @@ pub fn Grading(props: &Props) -> Html {
         let earned: Points = scores.iter().map(|score| score.earned).sum();
         let cells = grader.items.iter().zip(&row.cells).enumerate().map(|(column, (item, marked))| {
             let chosen = chosen.setter();
-            let score = (grader.version() > 1).then_some(&scores[column]);
+            let score = (grader.assignment.version > 1).then_some(&scores[column]);
             cell(&name, item, marked, score, Callback::from(move |_| chosen.set(Some((place, column)))))
         });
         html! { <tr><th scope="row" title={row.file.clone()}>{ &name }</th><td>{ earned.to_string() }</td>{ for cells }</tr> }
     };
     let head = |(place, item): (usize, &Item)| {
-        let possible = (grader.version() > 1)
+        let possible = (grader.assignment.version > 1)
             .then(|| html! { <div class="small worth">{ format!("max. {}", grader.possible(item)) }</div> });
         html! { <th scope="col" title={item.title.clone()}>{ place + 1 }{ possible }</th> }
     };
@@ -105,18 +107,22 @@ fn cell(name: &str, item: &Item, cell: &Cell, score: Option<&Score>, onclick: Ca
     let label = AttrValue::from(format!("{name}, {}: {points}{words}", item.id));
 
     let parts = score.map_or(&[][..], |score| &score.parts);
-    let (id, step) = match &item.subject {
-        Subject::Question(id, step) | Subject::Task(id, step) if parts.is_empty() => (id, step),
-        _ => {
+    let run = cell.run.as_deref().cloned();
+    let href = match &item.subject {
+        Subject::Question(id, step) | Subject::Task(id, step) => {
+            let place = Place::Lab { id: id.clone(), step: *step };
+            run.map_or_else(|| place.fragment(), |run| place.with_run(&stage::whole(run)))
+        }
+        Subject::Program(name) if parts.is_empty() => {
+            run.map_or_else(|| format!("#{PROGRAM}{name}"), super::program::address)
+        }
+        Subject::Puzzle(name) => {
+            run.map_or_else(|| format!("#{}/{name}", puzzle::ROUTE), super::program::address)
+        }
+        Subject::Program(_) | Subject::Exercise(_) => {
             let signs = parts.iter().map(|part| part_sign(part.report.has_failed()));
             return html! { <td {class}><button type="button" title={&label} aria-label={&label} {onclick}>{ sign }{ for signs }</button></td> };
         }
-    };
-    let place = Place::Lab { id: id.clone(), step: *step };
-    let href = match cell.run.as_deref().cloned() {
-        Some(run) if item.program().or(item.puzzle()).is_some() => super::program::address(run),
-        Some(run) => place.with_run(&stage::whole(run)),
-        None => place.fragment(),
     };
     html! { <td {class}><a {href} target="_blank" title={&label} aria-label={&label}>{ sign }</a></td> }
 }

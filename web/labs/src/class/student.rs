@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_class::program::Problem;
 use lightcone_class::puzzle::key;
 use lightcone_class::question::Question;
-use lightcone_class::{Grader, HandIn, Homework, Item, Mark, PartScore, Points, Subject, tidy};
+use lightcone_class::{Assignment, Grader, HandIn, Item, Mark, PartScore, Points, Subject, tidy};
 use lightcone_protocols::own::{Warning, syntax_error};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
@@ -78,7 +78,7 @@ pub fn Student(props: &Props) -> Html {
         Vec::from_iter(grader.items.iter().map(|item| grader.question(item, name).map(Rc::new)))
     });
     let exercise = |(item, question): (&Item, &Option<Rc<Question>>)| {
-        let key = draft.key(&grader.assignment, &item.id);
+        let key = draft.key(&grader.assignment.title, &item.id);
         let answers = draft.answers.get(&key).cloned().unwrap_or_default();
         let onchange = change.reform(move |answers: Vec<String>| {
             let key = key.clone();
@@ -103,7 +103,7 @@ pub fn Student(props: &Props) -> Html {
         <>
             <div>{ programs.iter().any(|program| program.has_secrets).then(|| html! { <p class="note">{ OWN_COPY }</p> }) }</div>
             <div>{ for grader.assignment.notes.iter().map(|note| html! { <p class="home-lead">{ note }</p> }) }</div>
-            <div>{ (grader.version() > 1).then(|| html! { <p class="home-lead">{ format!("This homework is worth {}.", in_words(grader.total())) }</p> }) }</div>
+            <div>{ (grader.assignment.version > 1).then(|| html! { <p class="home-lead">{ format!("This homework is worth {}.", in_words(grader.total())) }</p> }) }</div>
             { name_field(&draft, &new_name, &change) }
             <div>{ keeping }</div>
             <div>{ for grader.assignment.labs().map(|id| lab(grader, id, &work)) }</div>
@@ -120,7 +120,7 @@ pub fn Student(props: &Props) -> Html {
 
 /// The students' link to the open assignment, which the address bar no longer holds.
 fn assignment_address() -> String {
-    let homework = Store::Assignment.get().and_then(|text| Homework::read(&text).ok());
+    let homework = Store::Assignment.get().and_then(|text| Assignment::read(&text).ok());
     dom::page() + &homework.map_or(format!("#{HOMEWORK}"), |homework| homework.fragment())
 }
 
@@ -177,12 +177,13 @@ fn build_hand_in(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn 
     for item in &grader.items {
         let id = item.id.clone();
         match &item.subject {
-            Subject::Task(..) if item.program().is_some() => {
+            Subject::Program(_) => {
                 work.answers.extend(
                     grader.problem(item).and_then(program::saved_exercise).map(|source| (id, vec![source])),
                 );
             }
-            Subject::Task(..) if let Some(referee) = grader.referee(item) => {
+            Subject::Puzzle(_) => {
+                let Some(referee) = grader.referee(item) else { continue };
                 attempts::migrate(&referee.puzzle);
                 let attempt = attempts::recall().remove(&key(&referee.puzzle)).unwrap_or_default();
                 work.answers.extend(attempt.handed_in().map(|moves| (id, vec![moves.to_owned()])));
@@ -196,7 +197,7 @@ fn build_hand_in(grader: &Grader, draft: &Draft, progress: &Progress) -> HandIn 
                 work.edits.extend(edits.map(|edits| (id, edits)));
             }
             Subject::Exercise(_) => {
-                let answers = draft.answers.get(&draft.key(&grader.assignment, &item.id));
+                let answers = draft.answers.get(&draft.key(&grader.assignment.title, &item.id));
                 work.answers.extend(answers.map(|answers| (id, answers.clone())));
             }
         }
@@ -216,7 +217,7 @@ fn in_words(points: Points) -> String {
 }
 
 fn possible_points_label(grader: &Grader, item: &Item) -> Option<Html> {
-    (grader.version() > 1).then(
+    (grader.assignment.version > 1).then(
         || html! { <span class="small worth">{ format!(" · {}", in_words(grader.possible(item))) }</span> },
     )
 }

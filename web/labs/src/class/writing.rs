@@ -3,7 +3,7 @@
 use gloo::file::Blob;
 use lightcone_class::program::NAMES;
 use lightcone_class::puzzle::ladder;
-use lightcone_class::{Homework, Upload};
+use lightcone_class::{Assignment, Upload};
 use lightcone_labs::Topic;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
@@ -57,7 +57,7 @@ pub fn Writing(props: &Props) -> Html {
         let desk = props.desk.clone();
         move |added| {
             if let Some(Folder { name, files }) = added {
-                write.emit(Homework::with_exercise(&text, name, files));
+                write.emit(Assignment::with_exercise(&text, name, files));
                 desk.dispatch(Change::Added);
             }
         }
@@ -87,7 +87,7 @@ pub fn Writing(props: &Props) -> Html {
     };
     // Embedded files make the assignment long. Keep the field short, so that the warning below it, not to give the
     // lecturer's copy to students, stays in view.
-    let most_rows = if Homework::carries_files(&text) { 9 } else { 20 };
+    let most_rows = if Assignment::carries_files(&text) { 9 } else { 20 };
     let read = use_validated(&text);
     let homework = read.as_ref().and_then(|read| read.as_ref().ok());
     let error = read.as_ref().and_then(|read| read.as_ref().err());
@@ -121,10 +121,10 @@ pub fn Writing(props: &Props) -> Html {
 
 /// Reads the text and validates it, as `lightcone lab assign` does. Returns `None` until that is done.
 #[hook]
-fn use_validated(text: &str) -> Option<Result<Homework, String>> {
-    let read = Homework::read(text).map_err(|bad| bad.to_string());
+fn use_validated(text: &str) -> Option<Result<Assignment, String>> {
+    let read = Assignment::read(text).map_err(|bad| bad.to_string());
     // Only the lecturer's own exercises and puzzles can fail, so other homework keeps its link during typing.
-    let own = read.clone().ok().filter(|_| Homework::carries_files(text));
+    let own = read.clone().ok().filter(|_| Assignment::carries_files(text));
     let has_own = own.is_some();
     let validated = use_latest(own, async |homework| grader::validate(&homework).await.map(|()| homework));
     if has_own { validated } else { Some(read) }
@@ -132,7 +132,7 @@ fn use_validated(text: &str) -> Option<Result<Homework, String>> {
 
 /// The link that opens the assignment. Its URL holds only the students' copy, so a plain click ignores the URL and
 /// opens the lecturer's whole text.
-fn open_link(homework: &Homework, text: &str, desk: UseReducerDispatcher<Desk>) -> Html {
+fn open_link(homework: &Assignment, text: &str, desk: UseReducerDispatcher<Desk>) -> Html {
     let text = text.to_owned();
     let onclick = move |event: MouseEvent| {
         if !event.ctrl_key() && !event.meta_key() && !event.shift_key() {
@@ -159,9 +159,9 @@ fn folder_chooser(desk: UseReducerDispatcher<Desk>) -> Html {
 }
 
 /// `homework` is `None` unless the text is valid.
-fn save_controls(text: &str, homework: Option<&Homework>) -> Html {
+fn save_controls(text: &str, homework: Option<&Assignment>) -> Html {
     let is_public = homework.is_some_and(|homework| homework.for_students().trim() == text.trim());
-    if is_public && !Homework::carries_files(text) {
+    if is_public && !Assignment::carries_files(text) {
         return html! { <div class="row">{ save_button("Save as file", "assignment.txt".to_owned(), text.to_owned()) }</div> };
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::{Assignment, tidy};
+use lightcone_class::{exercise_seed, tidy};
 use lightcone_web::state::storage::Store;
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +27,8 @@ impl Draft {
         !ours.is_empty() && !theirs.is_empty() && ours != theirs
     }
 
-    pub fn key(&self, assignment: &Assignment, item: &str) -> String {
-        format!("{:x}", assignment.seed(&self.name, item))
+    /// The key of an item in `answers`. `title` is the assignment's.
+    pub fn key(&self, title: &str, item: &str) -> String {
+        format!("{:x}", exercise_seed(title, &self.name, item))
     }
 }

@@ -1,6 +1,6 @@
 //! The reader's programs, in the browser's storage and in files.
 
-use lightcone_class::Homework;
+use lightcone_class::Assignment;
 use lightcone_class::program::Problem;
 use lightcone_formats::link::Document;
 use lightcone_sim::program;
@@ -13,7 +13,7 @@ use crate::state::texts::Kept;
 
 /// The exercises of the open homework.
 fn assigned() -> Vec<Problem> {
-    let homework = Store::Assignment.get().and_then(|text| Homework::read(&text).ok());
+    let homework = Store::Assignment.get().and_then(|text| Assignment::read(&text).ok());
     homework.map(|homework| homework.problems()).unwrap_or_default()
 }
 

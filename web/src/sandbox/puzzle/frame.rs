@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::Homework;
+use lightcone_class::Assignment;
 use lightcone_class::puzzle::{Puzzle, Referee, Rung, Verdict, key};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -141,7 +141,7 @@ fn game(text: &str, has_storage: bool) -> Result<Rc<Game>, String> {
         attempts::migrate(&puzzle);
     }
     let homework =
-        has_storage.then(|| Store::Assignment.get()).flatten().and_then(|text| Homework::read(&text).ok());
+        has_storage.then(|| Store::Assignment.get()).flatten().and_then(|text| Assignment::read(&text).ok());
     let is_assigned = homework.is_some_and(|it| it.puzzles().iter().any(|assigned| key(assigned) == own_key));
     let referee = Referee::new(puzzle, &protocols()).map_err(|bad| bad.to_string())?;
     Ok(Rc::new(Game { referee, rung, is_assigned, key: own_key }))

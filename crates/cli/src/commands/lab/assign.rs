@@ -4,7 +4,7 @@ use std::io::Read;
 use std::path::Path;
 
 use lightcone_class::program::FILES;
-use lightcone_class::{Homework, MAX_BYTES, Upload};
+use lightcone_class::{Assignment, MAX_BYTES, Upload};
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 
@@ -53,14 +53,14 @@ pub(crate) fn read_homework(
     registry: &[ProtocolEntry],
     path: &Path,
     files: &Files,
-) -> Result<Homework, Failure> {
+) -> Result<Assignment, Failure> {
     let bad = |why: String| Failure::BadInput(format!("{}: {why}", path.display()));
     if Upload::is_archive(&path.to_string_lossy()) {
         return Err(bad("this is an archive. Name the assignment's text file first".to_owned()));
     }
 
     let text = read_text(path, files).map_err(Failure::BadInput)?;
-    let homework = Homework::read_with(&text, |name| read_folder(&path.with_file_name(name), files))
+    let homework = Assignment::read_with(&text, |name| read_folder(&path.with_file_name(name), files))
         .map_err(|error| bad(error.to_string()))?;
     homework.validate(registry).map_err(bad)?;
     Ok(homework)

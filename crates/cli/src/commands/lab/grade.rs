@@ -98,11 +98,11 @@ fn open_grader(
     let bad = |why: &str| Failure::BadInput(format!("{}: {why}", args.assignment.display()));
     let homework = read_homework(registry, &args.assignment, &streams.files)?;
     let mut labs = BTreeMap::new();
-    for id in homework.assignment.labs() {
+    for id in homework.labs() {
         labs.insert(id.to_owned(), Rc::new(open(registry, id, streams)?));
     }
 
-    let grader = Grader::for_homework(homework, labs, registry).map_err(|why| bad(&why))?;
+    let grader = Grader::new(homework, labs, registry).map_err(|why| bad(&why))?;
     if let Some(why) = grader.refusal()
         && !args.files.is_empty()
     {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::Homework;
+use lightcone_class::Assignment;
 use lightcone_web::state::storage::{self, Area, Key, Merge, Owner, Snapshot, Store};
 use lightcone_web::state::texts::Kept;
 use serde::de::IgnoredAny;
@@ -34,7 +34,7 @@ pub fn write(owners: &[Owner]) -> String {
 
 /// An assignment without solutions. `None` if it cannot be read, since it might then hold any.
 pub fn for_students(assignment: &str) -> Option<String> {
-    Homework::read(assignment).ok().map(|homework| homework.for_students())
+    Assignment::read(assignment).ok().map(|homework| homework.for_students())
 }
 
 /// Parses a file. An error, such as "is damaged: …", is worded so that the caller can put the file's name before it.

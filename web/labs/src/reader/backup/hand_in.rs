@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lightcone_class::puzzle::key;
-use lightcone_class::{Assignment, HandIn, Homework, Mark, Subject, tidy};
+use lightcone_class::{Assignment, HandIn, Mark, Subject, tidy};
 use lightcone_web::base::lazy::{self, Fetching, NotFetched};
 use lightcone_web::sandbox::program::{exercise_id, problem_named};
 use lightcone_web::sandbox::puzzle::attempts::{Attempt, Attempts};
@@ -24,7 +24,6 @@ async fn backup_from_hand_in(work: HandIn, present: Progress) -> Result<Snapshot
     let mut backup = Snapshot::new();
     let mut draft = Draft { name: work.name.clone(), ..Draft::default() };
 
-    let assignment = Assignment { title: work.assignment.clone(), notes: Vec::new(), parts: Vec::new() };
     for (item, answers) in &work.answers {
         match item.split_once(' ') {
             Some(("program", name)) => {
@@ -32,7 +31,7 @@ async fn backup_from_hand_in(work: HandIn, present: Progress) -> Result<Snapshot
                 backup.extend(answers.first().map(|source| (Store::Programs.at(id), source.clone())));
             }
             Some(("exercise", _)) => {
-                drop(draft.answers.insert(draft.key(&assignment, item), answers.clone()))
+                drop(draft.answers.insert(draft.key(&work.assignment, item), answers.clone()))
             }
             _ => {}
         }
@@ -77,7 +76,7 @@ async fn backup_from_hand_in(work: HandIn, present: Progress) -> Result<Snapshot
 async fn attempt(id: &str, moves: &str) -> Result<Option<(String, Attempt)>, NotFetched> {
     let of_course = format!("assignment 1\ntitle Puzzle\n{}", tidy(id));
     let Some(text) =
-        Homework::read(&of_course).is_ok().then_some(of_course).or_else(|| Store::Assignment.get())
+        Assignment::read(&of_course).is_ok().then_some(of_course).or_else(|| Store::Assignment.get())
     else {
         return Ok(None);
     };

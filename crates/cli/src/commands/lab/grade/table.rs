@@ -12,8 +12,11 @@ pub(super) fn print(grader: &Grader, class: &Class, out: &mut dyn Write) -> io::
 
     let students = class.grades.rows.len();
     for (place, item) in grader.items.iter().enumerate() {
-        let worth =
-            if grader.version() > 1 { format!(", worth {}", grader.possible(item)) } else { String::new() };
+        let worth = if grader.assignment.version > 1 {
+            format!(", worth {}", grader.possible(item))
+        } else {
+            String::new()
+        };
         let solved = class.grades.solved(place);
         writeln!(out, "{:>3}  {} ({}{worth}): {solved} of {students} right", place + 1, item.title, item.id)?;
         for (answer, count) in class.grades.common_mistakes(place) {
@@ -24,7 +27,7 @@ pub(super) fn print(grader: &Grader, class: &Class, out: &mut dyn Write) -> io::
 }
 
 fn print_marks(grader: &Grader, class: &Class, out: &mut dyn Write) -> io::Result<()> {
-    let has_points = grader.version() > 1;
+    let has_points = grader.assignment.version > 1;
     let width = if has_points { 7 } else { 3 };
     let total_width = if has_points { 11 } else { 7 };
 

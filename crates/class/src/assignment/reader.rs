@@ -2,9 +2,8 @@
 
 use lightcone_labs::{Practice, course};
 
-use super::Homework;
 use super::blocks::{self, Block, MOVES};
-use crate::assignment::{PROGRAM, PUZZLE, bare, lines};
+use super::lines::{bare, lines};
 use crate::program::{NAMES, Problem};
 use crate::puzzle::{Puzzle, Rung};
 use crate::{Assignment, BadLine, Part, tidy};
@@ -16,12 +15,12 @@ const USE_VERSION_2: &str = "begin the assignment with the line `assignment 2`";
 type Folders<'a> = &'a mut dyn FnMut(&str) -> Result<Option<[String; 4]>, String>;
 
 struct Reader<'a> {
-    homework: Homework,
+    assignment: Assignment,
     blocks: &'a [Block],
     folder: Folders<'a>,
 }
 
-pub(super) fn read(text: &str, folder: Folders<'_>) -> Result<Homework, BadLine> {
+pub(super) fn read(text: &str, folder: Folders<'_>) -> Result<Assignment, BadLine> {
     let mut lines = lines(text);
     let (first, keyword, version) = lines.next().unwrap_or((1, String::new(), ""));
     let at_first = |text: &str| Err(BadLine { line: first, text: text.to_owned() });
@@ -35,8 +34,10 @@ pub(super) fn read(text: &str, folder: Folders<'_>) -> Result<Homework, BadLine>
         None => return at_first("an assignment begins with the line `assignment 1` or `assignment 2`"),
     };
 
-    let homework = Homework {
-        assignment: Assignment { title: String::new(), notes: Vec::new(), parts: Vec::new() },
+    let assignment = Assignment {
+        title: String::new(),
+        notes: Vec::new(),
+        parts: Vec::new(),
         version,
         points: Vec::new(),
         own: Vec::new(),
@@ -44,15 +45,15 @@ pub(super) fn read(text: &str, folder: Folders<'_>) -> Result<Homework, BadLine>
         public_text: without_comments_and_files(text),
     };
     let blocks = if version == 1 { Vec::new() } else { blocks::read(text)? };
-    let mut reader = Reader { homework, blocks: &blocks, folder };
+    let mut reader = Reader { assignment, blocks: &blocks, folder };
     for (line, keyword, rest) in lines {
         reader.add(&keyword, rest).map_err(|text| BadLine { line, text })?;
     }
 
-    let homework = reader.homework;
+    let assignment = reader.assignment;
     let is_used = |block: &&Block| match block.exercise.strip_suffix(MOVES) {
-        Some(name) => homework.own_puzzles.iter().any(|(own, _)| own == name),
-        None => homework.own.iter().any(|own| own.name == block.exercise),
+        Some(name) => assignment.own_puzzles.iter().any(|(own, _)| own == name),
+        None => assignment.own.iter().any(|own| own.name == block.exercise),
     };
     if let Some(unused) = blocks.iter().find(|block| !is_used(block)) {
         let puzzle = unused.exercise.strip_suffix(MOVES).map(|name| format!("puzzle {name}"));
@@ -60,13 +61,13 @@ pub(super) fn read(text: &str, folder: Folders<'_>) -> Result<Homework, BadLine>
         let text = format!("nothing uses this file. Add the line `{wanted}`");
         return Err(BadLine { line: unused.line, text });
     }
-    if homework.assignment.title.is_empty() {
+    if assignment.title.is_empty() {
         return at_first("the assignment needs a line such as `title Week 3`");
     }
-    if homework.assignment.parts.is_empty() {
+    if assignment.parts.is_empty() {
         return at_first("the assignment needs a line such as `lab clocks/vector` or `exercise vector`");
     }
-    Ok(homework)
+    Ok(assignment)
 }
 
 /// The text for students. Comments are removed, because one may be a line of a solution that the lecturer has commented
@@ -84,8 +85,8 @@ fn without_comments_and_files(text: &str) -> String {
 
 impl Reader<'_> {
     fn add(&mut self, keyword: &str, rest: &str) -> Result<(), String> {
-        let is_version_1 = self.homework.version == 1;
-        let assignment = &mut self.homework.assignment;
+        let is_version_1 = self.assignment.version == 1;
+        let assignment = &mut self.assignment;
         match keyword {
             "title" if !assignment.title.is_empty() => {
                 return Err("the assignment already has a title".to_owned());
@@ -112,12 +113,14 @@ impl Reader<'_> {
     }
 
     fn add_part(&mut self, keyword: &str, words: &str) -> Result<(), String> {
-        if self.homework.assignment.parts.len() == MAX_PARTS {
+        if self.assignment.parts.len() == MAX_PARTS {
             return Err(format!("an assignment has at most {MAX_PARTS} labs and exercises"));
         }
 
         let (subject, points) = match words.split_once(" points") {
-            Some(_) if self.homework.version == 1 => return Err(format!("to give points, {USE_VERSION_2}")),
+            Some(_) if self.assignment.version == 1 => {
+                return Err(format!("to give points, {USE_VERSION_2}"));
+            }
             Some((subject, points)) => (subject, Some(points.trim_start_matches([':', ' ']).parse()?)),
             None => (words, None),
         };
@@ -127,12 +130,12 @@ impl Reader<'_> {
             "puzzle" => self.puzzle(subject)?,
             _ => exercise(subject)?,
         };
-        if matches!(part, Part::Lab(_)) && self.homework.assignment.parts.contains(&part) {
+        if !matches!(part, Part::Exercise(_)) && self.assignment.parts.contains(&part) {
             return Err(format!("the {keyword} `{subject}` is already assigned"));
         }
 
-        self.homework.assignment.parts.push(part);
-        self.homework.points.push(points);
+        self.assignment.parts.push(part);
+        self.assignment.points.push(points);
         Ok(())
     }
 
@@ -156,10 +159,10 @@ impl Reader<'_> {
                 if puzzle.par == 0 {
                     return Err(format!("{file} needs a line such as `par: 4`"));
                 }
-                self.homework.own_puzzles.push((name.to_owned(), puzzle));
+                self.assignment.own_puzzles.push((name.to_owned(), puzzle));
             }
         }
-        Ok(Part::Lab(format!("{PUZZLE}{name}")))
+        Ok(Part::Puzzle(name.to_owned()))
     }
 
     fn program(&mut self, name: &str) -> Result<Part, String> {
@@ -167,7 +170,7 @@ impl Reader<'_> {
         match self.files(name)? {
             None if is_of_course => {}
             None => {
-                let advice = if self.homework.version == 1 {
+                let advice = if self.assignment.version == 1 {
                     USE_VERSION_2.to_owned()
                 } else {
                     format!(
@@ -187,16 +190,16 @@ impl Reader<'_> {
             Some(files) => {
                 let texts = files.each_ref().map(String::as_str);
                 let problem = Problem::read(name, texts).map_err(|why| format!("{name}/{why}"))?;
-                self.homework.own.push(problem);
+                self.assignment.own.push(problem);
             }
         }
-        Ok(Part::Lab(format!("{PROGRAM}{name}")))
+        Ok(Part::Program(name.to_owned()))
     }
 
     /// The files of one of the lecturer's own exercises: those embedded in the assignment's text, or else those in the
     /// exercise's folder.
     fn files(&mut self, name: &str) -> Result<Option<[String; 4]>, String> {
-        if self.homework.version == 1 {
+        if self.assignment.version == 1 {
             return Ok(None);
         }
 

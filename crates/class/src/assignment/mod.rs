@@ -1,35 +1,59 @@
-//! An assignment of any version, with its points and the lecturer's own exercises.
+//! An assignment: its title, its parts with their points, and the lecturer's own exercises.
 
 mod blocks;
+mod lines;
 mod link;
 mod reader;
 
+use std::hash::Hasher;
+
+use lightcone_labs::Practice;
+use lightcone_sim::hash::PortableHasher;
 use lightcone_sim::registry::ProtocolEntry;
 
+pub use self::lines::BadLine;
+use self::lines::{bare, lines};
 pub use self::link::Linked;
-use crate::assignment::{PROGRAM, PUZZLE, bare, lines};
 use crate::program::Problem;
 use crate::puzzle::{Puzzle, Referee, Rung};
-use crate::{Assignment, BadLine, MAX_BYTES, Part, Points};
+use crate::{MAX_BYTES, Points, tidy};
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Homework {
-    pub assignment: Assignment,
+pub struct Assignment {
+    /// Copied into hand-ins, and part of each exercise's seed.
+    pub title: String,
+    pub notes: Vec<String>,
+    pub parts: Vec<Part>,
     pub version: u32,
-    /// For each of the assignment's parts, the points that its line in the file gives, if it gives any.
+    /// For each part, the points that its line in the file gives, if it gives any.
     pub(crate) points: Vec<Option<Points>>,
     /// The lecturer's own exercises.
-    pub(crate) own: Vec<Problem>,
+    own: Vec<Problem>,
     /// The lecturer's own puzzles, each with its name.
     own_puzzles: Vec<(String, Puzzle)>,
     /// The lines that students may read, without the files.
     public_text: String,
 }
 
-impl Homework {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// The questions and tasks of the course's lab with this id.
+    Lab(String),
+    Exercise(Practice),
+    /// A programming exercise, by its name.
+    Program(String),
+    /// A puzzle, by its name.
+    Puzzle(String),
+}
+
+impl Assignment {
+    pub fn is_one(text: &str) -> bool {
+        lines(text).next().is_some_and(|(_, keyword, _)| keyword == "assignment")
+    }
+
     /// Reads a text that `lightcone_decode` has decoded. It must carry the files of its own exercises.
-    pub fn read(text: &str) -> Result<Homework, BadLine> {
-        Homework::read_with(text, |_| Ok(None))
+    pub fn read(text: &str) -> Result<Assignment, BadLine> {
+        Assignment::read_with(text, |_| Ok(None))
     }
 
     /// Also looks for exercises beside the text. `folder` gives the [`FILES`](crate::program::FILES) of the exercise
@@ -37,20 +61,12 @@ impl Homework {
     pub fn read_with(
         text: &str,
         mut folder: impl FnMut(&str) -> Result<Option<[String; 4]>, String>,
-    ) -> Result<Homework, BadLine> {
+    ) -> Result<Assignment, BadLine> {
         reader::read(text, &mut folder)
     }
 
-    pub(crate) fn of_version_1(assignment: Assignment) -> Homework {
-        let points = vec![None; assignment.parts.len()];
-        Homework {
-            assignment,
-            version: 1,
-            points,
-            own: Vec::new(),
-            own_puzzles: Vec::new(),
-            public_text: String::new(),
-        }
+    pub fn labs(&self) -> impl Iterator<Item = &str> {
+        self.parts.iter().filter_map(|part| if let Part::Lab(id) = part { Some(id.as_str()) } else { None })
     }
 
     /// Finds errors in the rules, scenarios and solutions of the lecturer's own exercises and puzzles. Students
@@ -72,31 +88,27 @@ impl Homework {
 
     /// The assigned puzzles.
     pub fn puzzles(&self) -> Vec<Puzzle> {
-        let puzzle = |part: &Part| if let Part::Lab(id) = part { self.puzzle(id) } else { None };
-        self.assignment.parts.iter().filter_map(puzzle).collect()
+        let puzzle = |part: &Part| if let Part::Puzzle(name) = part { self.puzzle(name) } else { None };
+        self.parts.iter().filter_map(puzzle).collect()
     }
 
-    /// The puzzle that a [`Part::Lab`] with this id stands for.
-    pub(crate) fn puzzle(&self, id: &str) -> Option<Puzzle> {
-        let name = id.strip_prefix(PUZZLE)?;
+    pub(crate) fn puzzle(&self, name: &str) -> Option<Puzzle> {
         let own = self.own_puzzles.iter().find(|(own, _)| own == name);
         own.map(|(_, puzzle)| puzzle.clone()).or_else(|| Some(Rung::named(name)?.puzzle))
     }
 
     /// The assigned programming exercises.
     pub fn problems(&self) -> Vec<Problem> {
-        let problem = |part: &Part| if let Part::Lab(id) = part { self.problem(id) } else { None };
-        self.assignment.parts.iter().filter_map(problem).collect()
+        let problem = |part: &Part| if let Part::Program(name) = part { self.problem(name) } else { None };
+        self.parts.iter().filter_map(problem).collect()
     }
 
-    /// The programming exercise that a [`Part::Lab`] with this id stands for.
-    pub(crate) fn problem(&self, id: &str) -> Option<Problem> {
-        let name = id.strip_prefix(PROGRAM)?;
+    pub(crate) fn problem(&self, name: &str) -> Option<Problem> {
         self.own.iter().find(|own| own.name == name).cloned().or_else(|| Problem::named(name))
     }
 
     pub fn has_programs(&self) -> bool {
-        self.assignment.parts.iter().any(|part| matches!(part, Part::Lab(id) if id.starts_with(PROGRAM)))
+        self.parts.iter().any(|part| matches!(part, Part::Program(_)))
     }
 
     /// The number of hidden cases that this copy lacks.
@@ -148,6 +160,14 @@ impl Homework {
     pub fn carries_files(text: &str) -> bool {
         lines(text).any(|(_, keyword, _)| blocks::owns(&keyword))
     }
+}
+
+/// Derives an exercise's seed from the assignment's title, the student's name and the `Item::id`. Case and extra spaces
+/// in the name are ignored.
+pub fn exercise_seed(title: &str, student: &str, item: &str) -> u64 {
+    let mut hasher = PortableHasher::default();
+    hasher.write(format!("{title}\n{}\n{item}", tidy(student)).to_lowercase().as_bytes());
+    hasher.finish_all().iter().take(8).fold(0, |seed, &byte| seed << 8 | u64::from(byte))
 }
 
 /// An error names the puzzle's file, and the line within it.

@@ -5,8 +5,8 @@
 
 use lightcone_formats::text::{decode, push_encoded};
 
-use super::Homework;
-use crate::assignment::lines;
+use super::Assignment;
+use super::lines::lines;
 
 /// The homework in a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub enum Linked {
     Cut,
 }
 
-impl Homework {
+impl Assignment {
     /// The students' link, from the `#` that follows the address of the labs.
     pub fn fragment(&self) -> String {
         // End with an encoded newline, because mail programs cut a trailing full stop off a link.

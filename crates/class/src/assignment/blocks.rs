@@ -1,8 +1,7 @@
 //! Blocks: the files that are embedded in an assignment's text. Each is a line such as `file lock/task.toml` or
 //! `file split.moves`, then lines that begin with `|`.
 
-use crate::BadLine;
-use crate::assignment::{bare, lines};
+use super::lines::{BadLine, bare, lines};
 use crate::program::FILES;
 
 /// The ending of a puzzle's file.
