@@ -14,7 +14,7 @@ use crate::scene::Scene;
 
 impl Mentions {
     /// The ink that these words speak of.
-    pub fn ink(&self) -> Ink {
+    fn ink(&self) -> Ink {
         let words = [
             (Ink::AXIS, "axis"),
             (Ink::BACKGROUND, "dim dimmed faint pale"),

@@ -8,8 +8,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::Deserialize;
 
-use crate::blocks::written;
-use crate::mentions::Mentions;
+use crate::blocks::{ink, written};
 use crate::predicate::Predicate;
 use crate::scenario;
 
@@ -49,6 +48,9 @@ pub struct Stop {
     #[serde(rename = "focus")]
     pub subjects: Vec<String>,
     pub state: Option<Vec<String>>,
+    /// The kinds of marks that the caption relies on.
+    #[serde(default, deserialize_with = "ink")]
+    pub ink: Ink,
     /// The caption's claim, which must hold at this beat.
     pub that: Predicate,
     /// Whether this beat reveals the answer to the lesson's question.
@@ -57,11 +59,6 @@ pub struct Stop {
 }
 
 impl Stop {
-    /// The kinds of marks that the caption speaks of.
-    pub fn ink(&self) -> Ink {
-        Mentions::of(&self.says).ink() | Ink::ROLES
-    }
-
     pub fn focus(&self) -> Focus {
         Focus { on: self.subjects.clone(), from: Some(self.from), to: Some(self.at) }
     }

@@ -34,7 +34,7 @@ impl Mentions {
         Mentions([Mentions::at_opening(step).0, Mentions::after_answer(step).0, rest.0].concat())
     }
 
-    pub fn of(text: &str) -> Mentions {
+    fn of(text: &str) -> Mentions {
         Mentions(padded_lowercase_words(text))
     }
 

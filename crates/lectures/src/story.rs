@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use lightcone_diagram::Ink;
 use lightcone_formats::link::{self, Document};
 use lightcone_formats::picture::Screen;
 use lightcone_labs::{Lesson, lessons};
@@ -100,7 +101,7 @@ fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, Strin
         let mut stop = stop(&document, Key::end_of(of.at));
         stop.document.view.extend(serde_json::to_value(of.focus()).map(|focus| ("focus".to_owned(), focus)));
         stop.document.view.extend(of.state.clone().map(|state| ("state".to_owned(), Value::from(state))));
-        stop.document.view.insert("ink".to_owned(), Value::from(of.ink().names()));
+        stop.document.view.insert("ink".to_owned(), Value::from((of.ink | Ink::ROLES).names()));
         stop.says.push(of.says.clone());
         stop.says.extend((place == 0).then(|| lesson.ask.clone()));
         stop.says.extend((Some(place) == answered).then(|| lesson.answer.clone()));
