@@ -4,14 +4,14 @@ use lightcone_diagram::chart::{number, with_unit};
 use lightcone_measure::{Chart, Job, Kind, Plan, Plot, numeric};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::Value;
 
 use crate::blocks::parse;
 use crate::error::{TextError, instead};
 use crate::predicate::bounds;
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct StepChart {
     /// Computed from the step's scenario, with its controls applied.
@@ -24,7 +24,7 @@ pub struct StepChart {
 }
 
 /// A claim about one point.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 struct Expect {
     line: Option<String>,

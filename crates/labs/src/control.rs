@@ -6,7 +6,6 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use serde::Serialize;
 use serde_json::Value;
 
 use crate::error::{TextError, instead};
@@ -21,7 +20,7 @@ use crate::scenario::{changed, json, of_protocol, validated};
 
 const MAX_SETTINGS: usize = 201;
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Control {
     pub label: String,
@@ -37,14 +36,14 @@ pub struct Control {
     pub place: usize,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Setting {
     /// The display name, with its unit: `150 ms`.
     pub name: String,
     change: Change,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 enum Change {
     /// A value at a path such as `params.r`.
     Value(String, Value),
@@ -53,7 +52,7 @@ enum Change {
 }
 
 /// A line below a [`Control`] that summarizes the resulting run.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Report {
     /// The first sentence if a predicate holds, and the second otherwise.

@@ -4,12 +4,12 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 use crate::catalog::CHAPTERS;
 use crate::error::instead;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ExerciseKind {
     Lamport,
@@ -50,15 +50,11 @@ impl FromStr for ExerciseKind {
 }
 
 /// A kind of exercise that has several cases. They stand in `crates/class/cases`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(transparent)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Topic {
     name: &'static str,
-    #[serde(skip)]
     title: &'static str,
-    #[serde(skip)]
     protocol: &'static str,
-    #[serde(skip)]
     chapter: &'static str,
 }
 
@@ -138,11 +134,10 @@ impl Topic {
 }
 
 /// An exercise's kind and size, or its topic. Each seed generates a different exercise.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Practice {
     kind: ExerciseKind,
     size: u32,
-    #[serde(skip_serializing_if = "Option::is_none")]
     topic: Option<Topic>,
 }
 

@@ -4,7 +4,6 @@ use lightcone_diagram::chart::{Axis, Cause, Line, Panel, Plot, Point, Style};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::Serialize;
 
 use crate::error::TextError;
 use crate::head::{ColumnBlock, TableBlock};
@@ -16,7 +15,7 @@ use crate::scenario::{changed, of_protocol};
 
 const MAX_RUNS: usize = 500;
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Table {
     pub caption: String,
     /// The heading above the row names.
@@ -27,13 +26,13 @@ pub struct Table {
     pub curve: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Row {
     pub name: String,
     pub cells: Vec<Cell>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Cell {
     /// The runs that determine the cell's value. At least one.
     pub cases: Vec<Case>,
@@ -44,13 +43,13 @@ pub struct Cell {
 }
 
 /// A scenario, and a query to evaluate at the end of its run.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Case {
     pub scenario: Scenario,
     pub asks: CellQuery,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum CellQuery {
     When(Predicate),
     Share(Measure),
