@@ -3,7 +3,7 @@
 
 use gloo::utils::document;
 use lightcone_sim::scenario::Action;
-use lightcone_sim::session::{Pending, PendingWhat};
+use lightcone_sim::session::{Pending, PendingItem};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -23,14 +23,14 @@ pub fn choices(actions: &Actions, doc: &OpenDocument) -> Html {
     let session = doc.run.session();
     let row = |pending: &Pending| {
         let (key, way, is_cut, happen, (word, lose)) = match pending.what {
-            PendingWhat::Message { id, to } => (
+            PendingItem::Message { id, to } => (
                 id.to_string(),
                 words::route(&doc.scenario, id, to),
                 gesture::is_cut(&*session, id, doc.now),
                 Intervention::Deliver(id),
                 ("Lose", Action::Drop { message: id }),
             ),
-            PendingWhat::Timer(timer) => (
+            PendingItem::Timer(timer) => (
                 timer.to_string(),
                 words::name(&doc.scenario, timer.node),
                 false,
@@ -39,7 +39,7 @@ pub fn choices(actions: &Actions, doc: &OpenDocument) -> Html {
             ),
         };
         html! {
-            <li {key} class={classes!(epoch::class_in(&*session, pending.epoch), matches!(pending.what, PendingWhat::Timer(_)).then_some("timer"))}>
+            <li {key} class={classes!(epoch::class_in(&*session, pending.epoch), matches!(pending.what, PendingItem::Timer(_)).then_some("timer"))}>
                 <button type="button" class="next-choice" disabled={is_cut} onclick={actions.acting(happen)}>
                     <b translate="no">{ &way }</b>{ " " }<bdi>{ &pending.label }</bdi>
                 </button>

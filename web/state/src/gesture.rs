@@ -3,7 +3,7 @@
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, CutRule, Entry, Scenario};
-use lightcone_sim::session::{Pending, PendingWhat, Session};
+use lightcone_sim::session::{Pending, PendingItem, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
 
@@ -57,7 +57,7 @@ pub fn holds_all(session: &dyn Session, now: Key) -> bool {
 pub fn pending(session: &dyn Session, now: Key) -> Vec<Pending> {
     let mut pending = session.pending(now);
     if holds_all(session, now) {
-        sorted::sort_by_key(&mut pending, |pending| matches!(pending.what, PendingWhat::Timer(_)));
+        sorted::sort_by_key(&mut pending, |pending| matches!(pending.what, PendingItem::Timer(_)));
     }
     pending
 }

@@ -2,7 +2,7 @@
 
 use gloo::utils::document;
 use lightcone_formats::link::Document;
-use lightcone_labs::{Explained, Inline, SHORT_COURSE, StepBeat, Summary, explained, linked};
+use lightcone_labs::{NewTerms, Inline, SHORT_COURSE, StepBeat, Summary, explained, linked};
 use lightcone_lectures::Beat;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};
@@ -225,7 +225,7 @@ fn prediction_and_task(
     lead: &Lead,
     helped: bool,
     (verdict, outcome): (Verdict, Option<Outcome>),
-    terms: &Explained,
+    terms: &NewTerms,
 ) -> Html {
     let Props { known, progress, .. } = props;
     let Lead { sandbox, acts, .. } = lead;
@@ -266,7 +266,7 @@ fn keys_line() -> Html {
     }
 }
 
-fn intro(known: &LoadedLab, onspot: &Callback<Spot>, terms: &Explained, progress: &Progress) -> Html {
+fn intro(known: &LoadedLab, onspot: &Callback<Spot>, terms: &NewTerms, progress: &Progress) -> Html {
     let renderer = ProseRenderer::new(onspot, &terms.lead);
     html! {
         <>

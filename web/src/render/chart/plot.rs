@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_diagram::MIN_TEXT_PX;
-use lightcone_diagram::chart::{Cause, Drawn, Plot, Point, Size, Spot};
+use lightcone_diagram::chart::{Cause, PlotLayout, Plot, Point, Size, PlacedPoint};
 use lightcone_sim::time::Ns;
 use web_sys::Element;
 use yew::prelude::*;
@@ -110,7 +110,7 @@ fn without_data_after(plot: &Plot, known: f64) -> Plot {
 }
 
 /// Draws the plot, shrinking its text if it would be too tall.
-fn draw(plot: &Plot, note: Option<&str>, (width, height): (f64, f64), text_px: f64) -> Drawn {
+fn draw(plot: &Plot, note: Option<&str>, (width, height): (f64, f64), text_px: f64) -> PlotLayout {
     let drawn = plot.draw_with_note(Size { width, height, text_px }, note);
     let least = least_px(text_px);
     if drawn.height <= height + 1.0 || text_px <= least {
@@ -122,7 +122,7 @@ fn draw(plot: &Plot, note: Option<&str>, (width, height): (f64, f64), text_px: f
     )
 }
 
-fn marks(drawn: &Drawn, now: Option<f64>, spot: Option<Spot>) -> Html {
+fn marks(drawn: &PlotLayout, now: Option<f64>, spot: Option<PlacedPoint>) -> Html {
     let (left, top, right, bottom) = drawn.area;
     let line = now
         .filter(|x| (left - 0.5..=right + 0.5).contains(x))
@@ -164,7 +164,7 @@ fn Table(props: &TableProps) -> Html {
 struct PlotInput {
     props: PlotViewProps,
     node: NodeRef,
-    drawn: Option<Rc<Drawn>>,
+    drawn: Option<Rc<PlotLayout>>,
     /// The index of the selected point in `spots`.
     chosen: UseStateHandle<Option<usize>>,
 }
@@ -175,16 +175,16 @@ impl PlotInput {
         Callback::from(move |event| handle(&hands, event))
     }
 
-    fn spots(&self) -> impl Iterator<Item = (usize, Spot)> + '_ {
+    fn spots(&self) -> impl Iterator<Item = (usize, PlacedPoint)> + '_ {
         self.drawn.iter().flat_map(|drawn| drawn.spots.iter().copied().enumerate())
     }
 
-    fn spot(&self) -> Option<Spot> {
+    fn spot(&self) -> Option<PlacedPoint> {
         self.spots().find(|(place, _)| Some(*place) == *self.chosen).map(|(_, spot)| spot)
     }
 
     /// Returns the pointer's x coordinate in the picture, and the point under it.
-    fn under(&self, event: &MouseEvent) -> Option<(f64, Option<(usize, Spot)>)> {
+    fn under(&self, event: &MouseEvent) -> Option<(f64, Option<(usize, PlacedPoint)>)> {
         let element = self.node.cast::<Element>()?;
         let bounds = element.get_bounding_client_rect();
         let (x, y) =
@@ -204,7 +204,7 @@ impl PlotInput {
     }
 
     /// Shows the cause of the point `spot`. If there is none, moves the playhead to the time at `x`.
-    fn open(&self, x: f64, spot: Option<Spot>) {
+    fn open(&self, x: f64, spot: Option<PlacedPoint>) {
         let PlotViewProps { plot, oncause, playhead, .. } = &self.props;
         match (spot.and_then(|spot| plot.point(spot).cause), playhead, &self.drawn) {
             (Some(cause), ..) => oncause.emit(cause),
@@ -221,7 +221,7 @@ impl PlotInput {
             return;
         }
         let here = self.spot();
-        let line = |spot: &Spot| (spot.panel, spot.line);
+        let line = |spot: &PlacedPoint| (spot.panel, spot.line);
         let own = here.or(self.spots().next().map(|(_, spot)| spot)).as_ref().map(line);
         let x = here.map_or(f64::NEG_INFINITY, |spot| spot.x);
         let on =

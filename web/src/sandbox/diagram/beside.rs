@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_diagram::differences::{Differences, Stretch, Texts};
-use lightcone_diagram::overlay::Two;
+use lightcone_diagram::overlay::RunPair;
 use lightcone_diagram::slower::slower;
 use lightcone_sim::ids::NodeId;
 use yew::prelude::*;
@@ -158,10 +158,10 @@ fn with_both_sessions<T>(
     doc: &OpenDocument,
     other: &OpenDocument,
     name: &str,
-    then: impl FnOnce(Two<'_>) -> T,
+    then: impl FnOnce(RunPair<'_>) -> T,
 ) -> T {
     let (first, second) = (doc.run.session(), other.run.session());
-    then(Two { first: &*first, second: &*second, names: [doc.branches.name(), name] })
+    then(RunPair { first: &*first, second: &*second, names: [doc.branches.name(), name] })
 }
 
 /// The buttons and the keys that step through the differences.
@@ -188,7 +188,7 @@ fn use_steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Ht
 }
 
 /// Describes the number of differences, and the one at `place` (by default the first).
-fn describe_differences(differences: &Differences, two: Two<'_>, place: Option<usize>) -> String {
+fn describe_differences(differences: &Differences, two: RunPair<'_>, place: Option<usize>) -> String {
     let list = differences.list();
     let place = place.filter(|&place| place < list.len());
     let Some(difference) = list.get(place.unwrap_or(0)) else { return "The same to the end.".to_owned() };

@@ -3,7 +3,7 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document;
-use lightcone_diagram::{Flow, Layout, Selected, Way};
+use lightcone_diagram::{Flow, Layout, Selected, Direction};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -22,7 +22,7 @@ use crate::state::shown::Plan;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyAction {
-    Go(Way),
+    Go(Direction),
     Menu,
 }
 
@@ -31,12 +31,12 @@ const ACTIVE_DESCENDANT_ATTRIBUTE: &str = "aria-activedescendant";
 /// Maps a key to a navigation step. Arrow keys follow the diagram's orientation.
 fn step(key: &str, flow: Flow) -> Option<KeyAction> {
     let way = match (key, flow) {
-        ("ArrowRight", Flow::LeftToRight) | ("ArrowDown", Flow::TopToBottom) => Way::On,
-        ("ArrowLeft", Flow::LeftToRight) | ("ArrowUp", Flow::TopToBottom) => Way::Back,
-        ("ArrowUp", Flow::LeftToRight) | ("ArrowLeft", Flow::TopToBottom) => Way::Up,
-        ("ArrowDown", Flow::LeftToRight) | ("ArrowRight", Flow::TopToBottom) => Way::Down,
-        ("Home", _) => Way::First,
-        ("End", _) => Way::Last,
+        ("ArrowRight", Flow::LeftToRight) | ("ArrowDown", Flow::TopToBottom) => Direction::On,
+        ("ArrowLeft", Flow::LeftToRight) | ("ArrowUp", Flow::TopToBottom) => Direction::Back,
+        ("ArrowUp", Flow::LeftToRight) | ("ArrowLeft", Flow::TopToBottom) => Direction::Up,
+        ("ArrowDown", Flow::LeftToRight) | ("ArrowRight", Flow::TopToBottom) => Direction::Down,
+        ("Home", _) => Direction::First,
+        ("End", _) => Direction::Last,
         ("Enter", _) => return Some(KeyAction::Menu),
         _ => return None,
     };
@@ -283,9 +283,9 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn an_arrow_points_where_it_goes_however_the_diagram_is_turned() {
-        assert_eq!(step("ArrowRight", Flow::LeftToRight), Some(KeyAction::Go(Way::On)));
-        assert_eq!(step("ArrowDown", Flow::TopToBottom), Some(KeyAction::Go(Way::On)));
-        assert_eq!(step("ArrowLeft", Flow::TopToBottom), Some(KeyAction::Go(Way::Up)));
+        assert_eq!(step("ArrowRight", Flow::LeftToRight), Some(KeyAction::Go(Direction::On)));
+        assert_eq!(step("ArrowDown", Flow::TopToBottom), Some(KeyAction::Go(Direction::On)));
+        assert_eq!(step("ArrowLeft", Flow::TopToBottom), Some(KeyAction::Go(Direction::Up)));
         assert_eq!(step(" ", Flow::LeftToRight), None, "Space plays wherever the focus is");
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::overlay::{CSS, Overlay, Side, Two};
+use lightcone_diagram::overlay::{CSS, Overlay, Side, RunPair};
 use lightcone_diagram::{Flow, Frame, Layer as LayerData, Layout, Scene, Space, Target, TimeScale, View};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
@@ -77,9 +77,9 @@ struct Runs {
 }
 
 impl Runs {
-    fn read<T>(&self, then: impl FnOnce(Two<'_>) -> T) -> T {
+    fn read<T>(&self, then: impl FnOnce(RunPair<'_>) -> T) -> T {
         let (first, second) = (self.doc.session(), self.other.session());
-        then(Two { first: &*first, second: &*second, names: [&self.names.0, &self.names.1] })
+        then(RunPair { first: &*first, second: &*second, names: [&self.names.0, &self.names.1] })
     }
 }
 
@@ -299,7 +299,7 @@ fn stage(scene: &Scene, edges: &Edges) -> Html {
 }
 
 /// Renders the legend with event counts, ignoring events after `until`.
-fn legend(two: Two<'_>, overlay: &Overlay, until: Key) -> Html {
+fn legend(two: RunPair<'_>, overlay: &Overlay, until: Key) -> Html {
     let (one, other) = overlay.common().only_until(two.first.trace(), two.second.trace(), until);
     let both = two.first.trace().count_until(until).saturating_sub(one);
     let events = |count: usize| if count == 1 { "1 event".to_owned() } else { format!("{count} events") };
@@ -323,7 +323,7 @@ fn legend(two: Two<'_>, overlay: &Overlay, until: Key) -> Html {
 }
 
 /// Interprets a click, and returns the branch that it refers to.
-fn interpret_click(two: Two<'_>, overlay: &Overlay, node: &NodeRef, event: &MouseEvent) -> (Side, Click) {
+fn interpret_click(two: RunPair<'_>, overlay: &Overlay, node: &NodeRef, event: &MouseEvent) -> (Side, Click) {
     let element = event.target_dyn_into::<Element>();
     let is_other = element
         .is_some_and(|element| element.closest("[data-side=second]").is_ok_and(|other| other.is_some()));
@@ -355,7 +355,7 @@ fn interpret_click(two: Two<'_>, overlay: &Overlay, node: &NodeRef, event: &Mous
     }
 }
 
-fn side_of(two: Two<'_>, overlay: &Overlay, side: Side, pick: Pick) -> Side {
+fn side_of(two: RunPair<'_>, overlay: &Overlay, side: Side, pick: Pick) -> Side {
     match pick {
         Pick::Event(id) => overlay.side_of(side, id),
         Pick::Message(id) => overlay.side_of_message(two, side, id),

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use lightcone_formats::import::{self, BadTrace, Opened, Outside, Recorded};
+use lightcone_formats::import::{self, BadTrace, ImportedRun, ExternalTrace, Recorded};
 use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
@@ -72,7 +72,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
         let _ = chunk::fetch(&opened.scenario).await;
     }
     actions.pop.set(None);
-    let Opened { scenario, mut notes, view, notable, .. } = match opened {
+    let ImportedRun { scenario, mut notes, view, notable, .. } = match opened {
         Ok(opened) => opened,
         Err(bad) => return actions.open.emit(Opening::Unreadable(bad.to_string())),
     };
@@ -111,7 +111,7 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
     }
 }
 
-async fn read(execution: &Recorded, file: &str) -> Result<Opened, BadTrace> {
+async fn read(execution: &Recorded, file: &str) -> Result<ImportedRun, BadTrace> {
     let title = match &execution.name {
         Some(execution) => format!("{file}, {execution}"),
         None => file.to_owned(),
@@ -121,7 +121,7 @@ async fn read(execution: &Recorded, file: &str) -> Result<Opened, BadTrace> {
 }
 
 /// Formats a trace's size: `1 235 events of 12 hosts`.
-pub fn extent(trace: &Outside) -> String {
+pub fn extent(trace: &ExternalTrace) -> String {
     let count = |number: usize, one: &str, many: &str| match number {
         1 => format!("1 {one}"),
         _ => format!("{} {many}", grouped(number as u64)),

@@ -7,7 +7,7 @@ use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Explained, Session};
+use lightcone_sim::session::{EventExplanation, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventRecord, FateKind, Trace};
 use yew::prelude::*;
@@ -276,7 +276,7 @@ fn effects(
     actions: &Actions,
     id: EventId,
     event: &EventRecord,
-    explained: &Explained,
+    explained: &EventExplanation,
     choosing: &UseStateHandle<bool>,
 ) -> Html {
     let toggle = {

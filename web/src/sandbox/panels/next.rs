@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Pending, PendingWhat};
+use lightcone_sim::session::{Pending, PendingItem};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
@@ -41,7 +41,7 @@ pub struct NextProps {
 #[component]
 pub fn Next(props: &NextProps) -> Html {
     let actions = use_actions();
-    let open = use_state_eq(|| None::<PendingWhat>);
+    let open = use_state_eq(|| None::<PendingItem>);
     let conditions = use_memo(props.run.clone(), |_| Conditions::default());
     let is_scrolled = use_state_eq(|| false);
     let onscroll = use_callback(is_scrolled.setter(), |_: Event, is_scrolled| is_scrolled.set(true));
@@ -55,20 +55,20 @@ pub fn Next(props: &NextProps) -> Html {
         let what = pending.what;
         let is_open = *open == Some(what);
         let held = match what {
-            PendingWhat::Message { id, .. } => {
+            PendingItem::Message { id, .. } => {
                 session.trace().message(id).is_some_and(|message| message.is_held())
             }
-            PendingWhat::Timer(_) => pending.due.is_none(),
+            PendingItem::Timer(_) => pending.due.is_none(),
         };
         let cut = match what {
-            PendingWhat::Message { id, .. } => gesture::is_cut(&*session, id, props.now),
-            PendingWhat::Timer(_) => false,
+            PendingItem::Message { id, .. } => gesture::is_cut(&*session, id, props.now),
+            PendingItem::Timer(_) => false,
         };
         let (key, way) = match what {
-            PendingWhat::Message { id, to } => (id.to_string(), words::route(&props.scenario, id, to)),
-            PendingWhat::Timer(id) => (id.to_string(), words::name(&props.scenario, id.node)),
+            PendingItem::Message { id, to } => (id.to_string(), words::route(&props.scenario, id, to)),
+            PendingItem::Timer(id) => (id.to_string(), words::name(&props.scenario, id.node)),
         };
-        let is_picked = matches!((what, props.pick), (PendingWhat::Message { id, .. }, Some(Pick::Message(other))) if id == other);
+        let is_picked = matches!((what, props.pick), (PendingItem::Message { id, .. }, Some(Pick::Message(other))) if id == other);
         let waits = waits_for(&*session, &props.scenario, pending, props.now, props.quiz, &conditions);
         let row = Row {
             waits,
@@ -125,7 +125,7 @@ struct Row<'a> {
     quiz: bool,
     is_open: bool,
     is_picked: bool,
-    open: UseStateSetter<Option<PendingWhat>>,
+    open: UseStateSetter<Option<PendingItem>>,
 }
 
 impl Row<'_> {
@@ -139,8 +139,8 @@ impl Row<'_> {
             Some(_) | None => "waits".to_owned(),
         };
         let (kind, id) = match pending.what {
-            PendingWhat::Message { id, .. } => ("message", id.to_string()),
-            PendingWhat::Timer(id) => ("timer", id.to_string()),
+            PendingItem::Message { id, .. } => ("message", id.to_string()),
+            PendingItem::Timer(id) => ("timer", id.to_string()),
         };
         let doomed = self.cut || (pending.doomed && !self.quiz);
         let doom = match (self.cut, doomed) {
@@ -168,7 +168,7 @@ impl Row<'_> {
                 if self.is_open {
                     <div class="next-more">
                         <p class="small">{ &self.waits }</p>
-                        if let PendingWhat::Message { id, .. } = pending.what { { more_message(actions, id, self.held) } }
+                        if let PendingItem::Message { id, .. } = pending.what { { more_message(actions, id, self.held) } }
                     </div>
                 }
             </li>
@@ -180,20 +180,20 @@ impl Row<'_> {
             <><span class="next-way" translate="no">{ &self.way }</span><span class="next-label">{ &self.pending.label }</span></>
         };
         match self.pending.what {
-            PendingWhat::Message { id, .. } => html! {
+            PendingItem::Message { id, .. } => html! {
                 <button type="button" class="next-head" title="Inspect this message" onclick={actions.picking(Some(Pick::Message(id)))}>{ words }</button>
             },
-            PendingWhat::Timer(_) => html! { <span class="next-head">{ words }</span> },
+            PendingItem::Timer(_) => html! { <span class="next-head">{ words }</span> },
         }
     }
 }
 
 #[derive(Clone, Properties, PartialEq)]
 struct ActsProps {
-    what: PendingWhat,
+    what: PendingItem,
     cut: bool,
     is_open: bool,
-    open: UseStateSetter<Option<PendingWhat>>,
+    open: UseStateSetter<Option<PendingItem>>,
 }
 
 /// A row's buttons. A separate component avoids rendering them again at every step.
@@ -212,7 +212,7 @@ impl ActsProps {
     fn buttons(&self, actions: &Actions) -> Vec<Html> {
         let quiet = |sign, label: &'static str, onclick| Button::new(sign, label, onclick).class("quiet");
         match self.what {
-            PendingWhat::Message { id, .. } => vec![
+            PendingItem::Message { id, .. } => vec![
                 quiet(Sign::Go, "Deliver next", actions.acting(Intervention::Deliver(id)))
                     .text("Deliver")
                     .disabled(self.cut)
@@ -220,7 +220,7 @@ impl ActsProps {
                 quiet(Sign::Cross, "Lost", actions.now(Action::Drop { message: id })).html(),
                 quiet(Sign::Later, "Delay, copy, hold", self.toggle()).expanded(self.is_open).html(),
             ],
-            PendingWhat::Timer(timer) => vec![
+            PendingItem::Timer(timer) => vec![
                 quiet(Sign::Go, "Fire now", actions.acting(Intervention::Fire(timer))).text("Fire").html(),
                 quiet(Sign::Cross, "Suppress", actions.now(Action::Suppress { timer })).html(),
             ],

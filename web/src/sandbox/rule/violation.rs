@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_hunt::{Fixed, judge_history};
+use lightcone_hunt::{FixedParts, judge_history};
 use lightcone_sim::order::Key;
 use lightcone_sim::rules;
 use lightcone_sim::scenario::Scenario;
@@ -227,7 +227,7 @@ fn search(own: &Scenario) -> Option<Search> {
     let entry = protocol(&own.protocol)?;
     let scenario = with_params_of(own, (entry.scenario)(Some(own.nodes)));
 
-    let setup = HuntSetup { fixed: Fixed::changed(entry, &scenario), scenario, is_beyond: false };
+    let setup = HuntSetup { fixed: FixedParts::changed(entry, &scenario), scenario, is_beyond: false };
     setup.hunt().is_ok().then(|| Search::new(setup))
 }
 

@@ -7,7 +7,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::scenario::Action;
 use lightcone_sketch::{
-    Drawn, Point, Sketch, Time, Tool, add_node, choose_diagram, diagrams, draw, scenario, set_clocks, text_of,
+    EditedText, Point, Sketch, Time, Tool, add_node, choose_diagram, diagrams, draw, scenario, set_clocks, text_of,
 };
 use yew::prelude::*;
 
@@ -80,10 +80,10 @@ pub fn Editor(props: &EditorProps) -> Html {
     let (chooser, first_line) = use_diagrams(&actions, &text, &ontext);
     let change = {
         let (actions, text, outcome) = (actions.clone(), text.clone(), outcome.setter());
-        Callback::from(move |drawn: Result<Drawn, String>| {
+        Callback::from(move |drawn: Result<EditedText, String>| {
             drawn.iter().for_each(|drawn| apply(&actions, &actions.doc.get(), &drawn.text));
             outcome.set(Some(match drawn {
-                Ok(Drawn { text, line }) => Outcome { text, result: Ok(line) },
+                Ok(EditedText { text, line }) => Outcome { text, result: Ok(line) },
                 Err(why) => Outcome { text: text.clone(), result: Err(why) },
             }));
         })

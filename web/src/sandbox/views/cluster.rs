@@ -3,7 +3,7 @@
 use lightcone_diagram::{Frame, Geometry, Layer as LayerData, View, cluster};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::{Condition, Pending, PendingWhat, Session};
+use lightcone_sim::session::{Condition, Pending, PendingItem, Session};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -128,7 +128,7 @@ fn description(session: &dyn Session, now: Key, node: NodeId) -> String {
         Some((_, Some(status))) => session.role_words(status),
         _ => String::new(),
     };
-    let to_it = |pending: &Pending| matches!(pending.what, PendingWhat::Message { to, .. } if to == node);
+    let to_it = |pending: &Pending| matches!(pending.what, PendingItem::Message { to, .. } if to == node);
     match session.pending(now).iter().filter(|pending| to_it(pending)).count() {
         0 => format!("{name}, {role}"),
         1 => format!("{name}, {role}, one message on its way to it"),

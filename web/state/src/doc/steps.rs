@@ -6,7 +6,7 @@ use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Pending, PendingWhat};
+use lightcone_sim::session::{Pending, PendingItem};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
@@ -115,12 +115,12 @@ impl OpenDocument {
         }
         let pending = gesture::pending(&*session, self.now);
         let can_happen = |pending: &&Pending| match pending.what {
-            PendingWhat::Message { id, .. } => !pending.doomed && !gesture::is_cut(&*session, id, self.now),
-            PendingWhat::Timer(_) => true,
+            PendingItem::Message { id, .. } => !pending.doomed && !gesture::is_cut(&*session, id, self.now),
+            PendingItem::Timer(_) => true,
         };
         pending.iter().find(can_happen).map(|first| match first.what {
-            PendingWhat::Message { id, .. } => Intervention::Deliver(id),
-            PendingWhat::Timer(id) => Intervention::Fire(id),
+            PendingItem::Message { id, .. } => Intervention::Deliver(id),
+            PendingItem::Timer(id) => Intervention::Fire(id),
         })
     }
 

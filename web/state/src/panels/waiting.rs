@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Condition, Pending, PendingWhat, Session};
+use lightcone_sim::session::{Condition, Pending, PendingItem, Session};
 use lightcone_sim::sorted::Map;
 
 use crate::{gesture, words};
@@ -38,7 +38,7 @@ pub fn waits_for(
     let condition = |node: NodeId| conditions.of(session, node, now);
     let everything = gesture::holds_all(session, now);
     match pending.what {
-        PendingWhat::Message { id, to } => {
+        PendingItem::Message { id, to } => {
             let Some(record) = session.trace().message(id) else { return String::new() };
             if gesture::is_cut(session, id, now) {
                 return format!("The link from {} to {} is cut: it cannot arrive.", node(id.node), node(to));
@@ -66,7 +66,7 @@ pub fn waits_for(
             };
             way + &then
         }
-        PendingWhat::Timer(id) => {
+        PendingItem::Timer(id) => {
             let who = node(id.node);
             match (condition(id.node), pending.due) {
                 (Some(Condition::Paused), _) => {

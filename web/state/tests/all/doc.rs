@@ -6,7 +6,7 @@ use lightcone_formats::checksum::SealVerdict;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Condition, PendingWhat};
+use lightcone_sim::session::{Condition, PendingItem};
 use lightcone_sim::time::Ns;
 use lightcone_web_state::doc::{
     BannerAction, DocumentAction, Fault, Intervention, OpenDocument, PresentingAction,
@@ -40,7 +40,7 @@ fn condition(doc: &OpenDocument, node: NodeId) -> Condition {
 fn first_message(doc: &OpenDocument) -> lightcone_sim::ids::MsgId {
     let pending = doc.run.session().pending(doc.now);
     let message = pending.iter().find_map(|pending| match pending.what {
-        PendingWhat::Message { id, .. } if !pending.doomed => Some(id),
+        PendingItem::Message { id, .. } if !pending.doomed => Some(id),
         _ => None,
     });
     message.expect("something is under way")
@@ -142,7 +142,7 @@ fn a_dropped_message_is_no_longer_under_way() {
     let message = first_message(&doc);
     let dropped = done(&doc, Intervention::Now(Action::Drop { message }));
     let pending = dropped.run.session().pending(dropped.now);
-    let is_it = |what| matches!(what, PendingWhat::Message { id, .. } if id == message);
+    let is_it = |what| matches!(what, PendingItem::Message { id, .. } if id == message);
     assert!(!pending.iter().any(|pending| is_it(pending.what)));
 }
 

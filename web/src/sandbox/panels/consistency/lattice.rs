@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lightcone_check::map::{Availability, Colour, Coloured, MAP, colours};
+use lightcone_check::map::{Availability, Colour, ColouredNode, MAP, colours};
 use lightcone_check::{Evidence, Model, Report, Verdict};
 use yew::prelude::*;
 
@@ -45,7 +45,7 @@ pub struct LatticeProps {
 pub fn Lattice(props: &LatticeProps) -> Html {
     let pointed = use_state_eq(|| None::<Model>);
     let known = use_memo(props.verdicts.clone(), |verdicts| colours(&without_evidence(verdicts)));
-    let node = |known: &Coloured| {
+    let node = |known: &ColouredNode| {
         let (model, name) = (known.node.model, known.node.name);
         let is_judged = props.verdicts.iter().any(|(judged, _)| *judged == model);
         let appearance = |holds| {
@@ -119,7 +119,7 @@ fn line(from: Model, to: Model) -> Html {
     html! { <line x1={x1.to_string()} y1={row(y1)} x2={x2.to_string()} y2={row(y2)} /> }
 }
 
-fn description(known: &Coloured) -> Html {
+fn description(known: &ColouredNode) -> Html {
     let node = known.node;
     let during = match node.availability {
         Availability::Total => "Achievable during a partition.",

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::utils::document;
 use lightcone_check::{Model, Point, Relation, Verdict};
-use lightcone_diagram::witness::{Before, CSS, Effect, Extent, Ground, Ring, Witness, reach, witness};
+use lightcone_diagram::witness::{Precedence, CSS, Effect, Extent, Surface, Ring, Witness, reach, witness};
 use lightcone_diagram::{Flow, Layer as LayerData, LayerKind, Shape};
 use lightcone_sim::ids::OpId;
 use lightcone_sim::order::Key;
@@ -40,7 +40,7 @@ pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
             ringed.extend(evidence.cycle.iter().flat_map(|edge| [edge.from, edge.to]));
             ringed.sort_unstable();
             ringed.dedup();
-            let edges = evidence.cycle.iter().map(|edge| Before {
+            let edges = evidence.cycle.iter().map(|edge| Precedence {
                 from: edge.from,
                 to: edge.to,
                 label: label(edge.relation, edge.key.as_deref()),
@@ -162,7 +162,7 @@ pub fn Marks(props: &MarksProps) -> Html {
             reached.map(|reached| idle::defer(0, move || scroll_range_into_view(reached, flow, gutter)));
         move || drop(timer)
     });
-    let ground = Ground {
+    let ground = Surface {
         flow,
         text_px,
         size: (layout.length(), layout.across()),

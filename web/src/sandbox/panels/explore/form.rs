@@ -1,7 +1,7 @@
 //! The fields of the exploration form.
 
 use lightcone_explore::Network;
-use lightcone_models::{Askable, few};
+use lightcone_models::{Capabilities, few};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::given::Given;
 use lightcone_sim::order::Key;
@@ -15,7 +15,7 @@ use crate::state::words;
 
 pub fn fields(
     form: &UseStateHandle<Form>,
-    askable: &Askable,
+    askable: &Capabilities,
     seen: &Situation,
     scenario: &Scenario,
     now: Key,

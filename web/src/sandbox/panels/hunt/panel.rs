@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_hunt::{Fixed, Hunt};
+use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_sim::order::Key;
 use lightcone_sim::promise::Hazards;
 use lightcone_sim::scenario::Scenario;
@@ -46,7 +46,7 @@ pub fn Panel(props: &HuntProps) -> Html {
     let stopped = use_mut_ref(|| None::<Search>);
     let hunt = use_memo((props.scenario.clone(), *is_beyond), |(scenario, is_beyond)| {
         let entry = protocol(&scenario.protocol).ok_or_else(|| unknown_protocol(&scenario.protocol))?;
-        let fixed = Fixed::changed(entry, scenario);
+        let fixed = FixedParts::changed(entry, scenario);
         let setup = HuntSetup { scenario: (**scenario).clone(), fixed, is_beyond: *is_beyond };
         setup.hunt().map(|hunt| (setup, hunt))
     });

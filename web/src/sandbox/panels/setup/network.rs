@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_sim::decimal;
-use lightcone_sim::faults::{Fault, What};
+use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::scenario::{Latency, Reorder, Scenario, Timing};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
@@ -255,26 +255,26 @@ pub fn mishaps(form: &Form<'_>) -> Html {
 }
 
 pub fn faults(form: &Form<'_>) -> Html {
-    const KINDS: [(What, &str, &str, &str); 8] = [
-        (What::Crash, "a crash every", "a crash lasts up to", "at one server; it starts again from its disk"),
-        (What::Amnesia, "amnesia every", "amnesia lasts up to", "at one server: a crash that loses the disk"),
-        (What::Pause, "a pause every", "a pause lasts up to", "at one server"),
+    const KINDS: [(RandomFaultKind, &str, &str, &str); 8] = [
+        (RandomFaultKind::Crash, "a crash every", "a crash lasts up to", "at one server; it starts again from its disk"),
+        (RandomFaultKind::Amnesia, "amnesia every", "amnesia lasts up to", "at one server: a crash that loses the disk"),
+        (RandomFaultKind::Pause, "a pause every", "a pause lasts up to", "at one server"),
         (
-            What::Suspend,
+            RandomFaultKind::Suspend,
             "machine suspended every",
             "suspended for up to",
             "at one server: it freezes, and so do its clocks",
         ),
         (
-            What::Slow,
+            RandomFaultKind::Slow,
             "slow steps every",
             "steps are slow for up to",
             "at one server: incoming messages wait meanwhile",
         ),
-        (What::Cut, "a cut every", "a cut lasts up to", "on one direction of one link between servers"),
-        (What::Clock, "a clock set every", "a clock is set by up to", "at one server, ahead or behind"),
+        (RandomFaultKind::Cut, "a cut every", "a cut lasts up to", "on one direction of one link between servers"),
+        (RandomFaultKind::Clock, "a clock set every", "a clock is set by up to", "at one server, ahead or behind"),
         (
-            What::Byzantine,
+            RandomFaultKind::Byzantine,
             "lies every",
             "lies last up to",
             "at one server, which tells nodes different things, or is silent",
@@ -285,7 +285,7 @@ pub fn faults(form: &Form<'_>) -> Html {
 
 fn fault(
     form: &Form<'_>,
-    what: What,
+    what: RandomFaultKind,
     (often, long): (&'static str, &'static str),
     hint: &'static str,
 ) -> Html {
@@ -304,7 +304,7 @@ fn fault(
             (None, None) => {}
             (Some(every), Some(place)) => new.faults[place].every = every,
             (Some(every), None) => {
-                let step = if what == What::Slow { Ns::ms(20) } else { Ns::ZERO };
+                let step = if what == RandomFaultKind::Slow { Ns::ms(20) } else { Ns::ZERO };
                 new.faults.push(Fault { what, every, min: Ns::ms(50), max: Some(Ns::ms(500)), step });
             }
         }
@@ -324,7 +324,7 @@ fn fault(
             Ok(())
         })
     });
-    let step = present.filter(|_| what == What::Slow).map(|fault| {
+    let step = present.filter(|_| what == RandomFaultKind::Slow).map(|fault| {
         form.row(
             "a slow step takes",
             "each of its steps takes this long",

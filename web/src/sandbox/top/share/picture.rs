@@ -11,7 +11,7 @@ use lightcone_formats::drawing::file::{with_attributes, without_ground};
 use lightcone_formats::export::Format;
 use lightcone_formats::link::picture::CarriedRun;
 use lightcone_formats::link::public::Withheld;
-use lightcone_formats::picture::{FRAMES_PER_S, Laid, Screen, Size};
+use lightcone_formats::picture::{FRAMES_PER_S, PictureLayout, Screen, Size};
 use lightcone_formats::zip::Archive;
 use lightcone_raster::film::Film;
 use lightcone_sim::order::Key;
@@ -126,7 +126,7 @@ impl Choice {
     }
 
     /// Lays out the run as `lightcone draw` does.
-    fn lay(&self, run: &Run, view: &Map<String, Value>, quiz: bool, now: Key) -> Option<(Screen, Rc<Laid>)> {
+    fn lay(&self, run: &Run, view: &Map<String, Value>, quiz: bool, now: Key) -> Option<(Screen, Rc<PictureLayout>)> {
         let mut screen = Screen::of(view, quiz).ok()?;
         let is_story = screen.shows_story && matches!(self.shown, Shown::Moment | Shown::End);
         let drawing = &mut screen.picture;
@@ -308,7 +308,7 @@ pub(super) fn chosen<T: Copy>(table: &[(T, &str, &str)], name: &str) -> T {
 struct Saving {
     is_transparent: bool,
     carried: Option<CarriedRun>,
-    laid: Rc<Laid>,
+    laid: Rc<PictureLayout>,
     run: Run,
     name: String,
     screen: Screen,

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Budgets, Limits, Network, ROLE, Shown, Strategy, Watched, supports};
-use lightcone_models::{Askable, Query, RunQuestion, ask, ask_synchronous, assumes_synchrony, few};
+use lightcone_models::{Capabilities, Query, RunQuestion, ask, ask_synchronous, assumes_synchrony, few};
 use lightcone_sim::given::Given;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -74,7 +74,7 @@ pub const SHOWN: &str = "shown";
 
 impl Form {
     /// Creates a form with defaults small enough for the search to finish.
-    pub fn new(askable: Option<Askable>, scenario: &Scenario) -> Form {
+    pub fn new(askable: Option<Capabilities>, scenario: &Scenario) -> Form {
         let is_much = askable.is_some_and(|askable| askable.grows) || !supports(scenario.node_set());
         // A synchronous search, which bounds message delays, cannot begin at the playhead.
         let is_synchronous = assumes_synchrony(&scenario.protocol);

@@ -1,6 +1,6 @@
 //! The result of an exploration.
 
-use lightcone_explore::{ASKED_FOR, Found, Growing, Progress, Report};
+use lightcone_explore::{ASKED_FOR, Counterexample, Growth, Progress, Report};
 use lightcone_models::{Query, RunQuestion};
 use lightcone_sim::given::Given;
 use lightcone_sim::scenario::Scenario;
@@ -143,14 +143,14 @@ impl Outcome {
     }
 }
 
-fn describe_growth(part: &Growing) -> String {
+fn describe_growth(part: &Growth) -> String {
     match part {
-        Growing::Messages { before, now, most } => {
+        Growth::Messages { before, now, most } => {
             format!(
                 "messages under way: {before:.1} per state at half the depth, {now:.1} at the end, most often {most}"
             )
         }
-        Growing::Field { name, nodes, values, .. } => {
+        Growth::Field { name, nodes, values, .. } => {
             let nodes: Vec<String> = nodes.iter().map(ToString::to_string).collect();
             format!("{name} of {}: {values} different values so far", nodes.join(", "))
         }
@@ -158,7 +158,7 @@ fn describe_growth(part: &Growing) -> String {
 }
 
 /// Describes a finding with the node names that the page shows.
-fn story(query: &Query, found: &Found, scenario: &Scenario) -> FoundRun {
+fn story(query: &Query, found: &Counterexample, scenario: &Scenario) -> FoundRun {
     let steps = query.search.story(found).into_iter();
     FoundRun {
         text: scenario.named(found.text.clone()),

@@ -6,7 +6,7 @@ use gloo::events::EventListener;
 use lightcone_check::read::Fault;
 use lightcone_check::{Operation, Outcome};
 use lightcone_diagram::calls::{Call, Calls, Fate, Part};
-use lightcone_diagram::witness::{CSS, Ground, reach, witness};
+use lightcone_diagram::witness::{CSS, Surface, reach, witness};
 use lightcone_diagram::{Flow, Layer as LayerData};
 use web_sys::Element;
 use yew::prelude::*;
@@ -91,7 +91,7 @@ pub fn Bars(props: &BarsProps) -> Html {
     });
     let length = calls.length(zoom).max(wide - gutter).ceil();
     let across = calls.across().max(high - 4.0).ceil();
-    let ground = Ground {
+    let ground = Surface {
         flow: Flow::LeftToRight,
         text_px: props.text_px,
         size: (length, across),
