@@ -129,17 +129,10 @@ described! {
         flags_expire: Option<Ns> = "null", Time, "flags";
         /// Whether flags are on for a server that has no answer
         flags_default: bool = "true", Switch, "flags";
-    } and QUEUE_CHECKS
+        /// Health checks wait for a worker as requests do, so a swamped server misses them
+        queue_checks: bool = "false", Switch, "health checks";
+    }
 }
-
-/// Kept out of [`Tier`], because adding a field would break code that uses struct literals.
-pub(super) const QUEUE_CHECKS: Field = Field {
-    name: "queue_checks",
-    kind: Switch,
-    default: "false",
-    group: "health checks",
-    help: "Health checks wait for a worker as requests do, so a swamped server misses them",
-};
 
 described! {
     /// How the clients, or the servers of one tier, call another tier.

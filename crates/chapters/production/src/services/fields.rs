@@ -47,7 +47,7 @@ pub enum Kind {
 macro_rules! described {
     ($(#[$doc:meta])* $type:ident, $table:ident {
         $(#[doc = $help:literal] $name:ident: $of:ty = $default:literal, $kind:expr, $group:literal;)*
-    } $(and $extra:expr)?) => {
+    }) => {
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq, serde::Deserialize)]
         pub struct $type {
@@ -61,7 +61,7 @@ macro_rules! described {
             default: $default,
             group: $group,
             help: $help.trim_ascii(),
-        },)* $($extra)?];
+        },)*];
     };
 }
 pub(super) use described;

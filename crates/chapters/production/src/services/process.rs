@@ -221,7 +221,7 @@ impl Step<'_, '_> {
     }
 
     pub(super) fn on_check(&mut self, from: NodeId, route: u8) {
-        if !self.role.queues_checks {
+        if !self.role.tier.queue_checks {
             return self.report_health(from, route);
         }
         let routes = &self.system.roles[self.system.role_of(from)].routes;

@@ -7,7 +7,7 @@ use lightcone_sim::validate::MAX_SERVERS;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::description::{Call, Full, Health, Load, Need, OverLimit, Params, QUEUE_CHECKS, TIER, Tier};
+use super::description::{Call, Full, Health, Load, Need, OverLimit, Params, TIER, Tier};
 use super::fields::complete;
 use super::op::{Change, Word};
 
@@ -30,7 +30,6 @@ pub(super) struct Role {
     pub routes: Vec<Route>,
     pub classes: Vec<(Word, Latency)>,
     pub flag_service: Option<Servers>,
-    pub queues_checks: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -206,7 +205,6 @@ fn role(params: &Params, tiers: &[Tier], place: usize, flags: &[String]) -> Resu
         routes: routes.collect::<Result<_, _>>()?,
         classes: tier.classes.iter().map(|class| (Word::new(&class.name), class.work.clone())).collect(),
         flag_service: flag_service.map(|place| servers(tiers, place)),
-        queues_checks: params.tiers[place][QUEUE_CHECKS.name] == true,
     })
 }
 
