@@ -75,7 +75,7 @@ pub(crate) fn open<'a>(
     described.resolve(&mut document.scenario, entry).map_err(|bad| Failure::from(bad).about(named(args)))?;
     if settings::mean_the_same(&before.params, &document.scenario.params, entry) {
         before.restate_params(|params| params.clone_from(&document.scenario.params));
-        document.scenario.params.clone_from(&before.params);
+        document.scenario.remarks.clone_from(&before.remarks);
     }
     if document.scenario.needs_replay(&before) {
         document.scenario = replayed([&before, &document.scenario], entry, args, streams)?;

@@ -37,7 +37,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::scenario::demo::{PUZZLE, REMARKS};
 use lightcone_sim::scenario::named::NamedEntries;
 use serde_json::{Map, Value};
 
@@ -57,7 +56,7 @@ const MOVES_VERSION: u32 = 2;
 const LATEST_VERSION: u32 = 3;
 
 fn version_of(Document { scenario, .. }: &Document) -> u32 {
-    if [REMARKS, PUZZLE].iter().any(|name| scenario.params.contains_key(*name)) {
+    if !scenario.remarks.is_empty() || scenario.puzzle.is_some() {
         LATEST_VERSION
     } else if scenario.has_moves() {
         MOVES_VERSION

@@ -4,7 +4,7 @@ use lightcone_measure::{fitted, merge};
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::shorthand::{number_entries, times_to_ns};
-use lightcone_sim::scenario::{CALL_NAMES, Entry, Scenario};
+use lightcone_sim::scenario::{Entry, Scenario};
 use serde_json::{Map, Value};
 
 use crate::error::{TextError, instead};
@@ -71,8 +71,9 @@ pub(crate) fn changed(
     }
     let mut changes = json(&toml::Value::Table(table.clone()));
     let also = changes.as_object_mut().and_then(|changes| changes.remove("also"));
+    let mut base = base.clone();
     if let Some(calls) = changes.as_object_mut().and_then(|changes| changes.remove("calls")) {
-        changes["params"][CALL_NAMES] = call_names(&calls, entry)?;
+        base.call_names.extend(call_names(&calls, entry)?);
     }
     let mut value = serde_json::to_value(base).unwrap_or_default();
     merge(&mut value, changes).map_err(TextError::new)?;
@@ -83,15 +84,15 @@ pub(crate) fn changed(
 }
 
 /// Reads the table `calls`, which has a name for each call's text.
-fn call_names(calls: &Value, entry: &ProtocolEntry) -> Result<Value, TextError> {
+fn call_names(calls: &Value, entry: &ProtocolEntry) -> Result<Vec<(String, String)>, TextError> {
     let misuse = || TextError::new("`calls` names calls, as in `calls = { \"put x 1\" = \"Ann's order\" }`");
     let named = calls.as_object().ok_or_else(misuse)?.iter().map(|(call, name)| {
         (entry.check_op)(call)
             .map_err(|why| TextError::new(format!("in `calls`, `{call}` is no call: {why}")))?;
         let name = name.as_str().filter(|name| !name.trim().is_empty()).ok_or_else(misuse)?;
-        Ok((entry.spoken_call(call), Value::from(name)))
+        Ok((entry.spoken_call(call), name.to_owned()))
     });
-    named.collect::<Result<_, _>>().map(Value::Object)
+    named.collect()
 }
 
 pub(crate) fn validated(value: Value, entry: &ProtocolEntry) -> Result<Scenario, TextError> {

@@ -141,6 +141,7 @@ const MAX_SERVERS: u16 = 3;
 pub fn few(scenario: &Scenario) -> Scenario {
     let mut few = Scenario {
         params: scenario.params.clone(),
+        call_names: scenario.call_names.clone(),
         workload: scenario.workload.clone(),
         seed: scenario.seed,
         until: scenario.until,

@@ -72,7 +72,7 @@ pub(crate) fn narrated(
     if now > Ns::ZERO {
         scenario.until = now;
     }
-    scenario.set_remarks(&remarks);
+    scenario.remarks = remarks.into();
     scenario.confirm_remarks();
     Ok(scenario)
 }

@@ -75,7 +75,7 @@ pub fn under_way(session: &dyn Session, now: Key) -> Vec<MsgId> {
 impl<'a> Demo<'a> {
     pub fn of(scenario: &Scenario, entry: &'a ProtocolEntry) -> Result<Demo<'a>, String> {
         let moves = Language { entry, scenario }.recorded()?;
-        Ok(Demo { entry, scenario: scenario.clone(), played: records(scenario)?, moves })
+        Ok(Demo { entry, scenario: scenario.clone(), played: records(scenario), moves })
     }
 
     /// Plays the moves again with the scenario's settings, and removes the other script entries, except pinned notes.

@@ -109,7 +109,7 @@ fn read_demo(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) ->
 pub fn write(scenario: &Scenario, entry: &ProtocolEntry) -> Result<String, String> {
     let language = Language { entry, scenario };
     let moves = language.recorded()?;
-    let count = scenario.played_moves().ok().flatten().map_or(0, |played| played.len());
+    let count = scenario.moves.as_ref().map_or(0, Vec::len);
 
     let has_remarks = moves.iter().any(|one| !one.remarks.is_empty());
     let mut text =
@@ -146,7 +146,7 @@ pub fn replay(scenario: &Scenario, entry: &ProtocolEntry) -> Result<Scenario, St
 
 /// The number of script entries that belong to no move, apart from pinned notes.
 pub fn plain_entries(scenario: &Scenario) -> usize {
-    let played = scenario.played_moves().ok().flatten().unwrap_or_default();
+    let played = scenario.moves.as_deref().unwrap_or_default();
     let edits = scenario.script.iter().filter(|entry| !setup::is_pinned_note(entry));
     edits.filter(|entry| !played.iter().any(|it| it.entries.contains(&entry.id))).count()
 }

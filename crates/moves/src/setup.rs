@@ -3,8 +3,6 @@
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::demo::{PUZZLE, REMARKS};
-use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::scenario::{Action, CutRule, Entry, Latency, Network, Scenario, spelling};
 use lightcone_sim::sorted;
 use lightcone_sim::time::Ns;
@@ -230,9 +228,6 @@ pub(crate) fn write(scenario: &Scenario, entry: &ProtocolEntry) -> String {
 fn all_params(scenario: &Scenario, entry: &ProtocolEntry) -> Map<String, Value> {
     let mut all = (entry.default_params)().as_object().cloned().unwrap_or_default();
     all.extend(scenario.params.clone());
-    all.remove(MOVES);
-    all.remove(REMARKS);
-    all.remove(PUZZLE);
     all
 }
 

@@ -107,7 +107,7 @@ fn parse<'a>(entry: &ProtocolEntry, input: &'a str) -> Result<(Scenario, Shown<'
 
 /// A run of moves ends with its last move, before any further timer fires.
 fn end(scenario: &Scenario) -> Ns {
-    let moves = scenario.played_moves().expect("the record is valid").unwrap_or_default();
+    let moves = scenario.moves.clone().unwrap_or_default();
     moves.iter().map(|played| played.end).max().unwrap_or(scenario.until)
 }
 

@@ -279,7 +279,7 @@ fn check_parts_of_runs(folder: &Folder, faults: &mut Faults) {
     let demo = folder.put("later.moves", demo);
     let end_of_first_move = {
         let scenario = lightcone_sim::validate::parse(&run(&["scenario", &demo]).out).unwrap();
-        format!("{}ns", scenario.remarks().unwrap()[1].at.at.0)
+        format!("{}ns", scenario.remarks[1].at.at.0)
     };
     let pinned = folder.put(
         "pinned.json",

@@ -1,10 +1,6 @@
 //! The saved file: a document as JSON.
 
-use std::borrow::Cow;
-
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::demo::REMARKS;
-use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::scenario::named::NamedEntries;
 use lightcone_sim::scenario::{Scenario, located};
 use lightcone_sim::validate::{self, BadScenario};
@@ -37,12 +33,13 @@ struct File<S> {
 }
 
 pub(super) fn write(document: &Document, pretty: bool) -> String {
-    let mut scenario = Cow::Borrowed(&document.scenario);
-    let [moves, remarks] = [MOVES, REMARKS]
-        .map(|name| scenario.params.contains_key(name).then(|| scenario.to_mut().params.remove(name))?);
+    let mut scenario = document.scenario.clone();
+    let moves = scenario.moves.take().and_then(|moves| serde_json::to_value(moves).ok());
+    let remarks = Some(std::mem::take(&mut scenario.remarks)).filter(|remarks| !remarks.is_empty());
+    let remarks = remarks.and_then(|remarks| serde_json::to_value(remarks).ok());
     let file = File {
         version: version_of(document),
-        scenario: &*scenario,
+        scenario,
         moves,
         remarks,
         playhead: document.playhead,
@@ -82,9 +79,13 @@ pub(super) fn read_with(text: &str, read: ReadScenario) -> Result<(Document, Nam
     }
     let file: File<Value> = located::read(whole).map_err(damaged)?;
     let (mut scenario, named) = scenario(file.scenario)?;
-    scenario.params.extend(file.moves.map(|moves| (MOVES.to_owned(), moves)));
-    scenario.params.extend(file.remarks.map(|remarks| (REMARKS.to_owned(), remarks)));
-    scenario.remarks().map_err(|bad| BadLink::Damaged(one_line(&bad.0)))?;
+    let refusal = |bad: BadScenario| BadLink::Damaged(one_line(&bad.0));
+    if let Some(moves) = file.moves {
+        scenario.set_stored_moves(moves).map_err(refusal)?;
+    }
+    if let Some(remarks) = file.remarks {
+        scenario.set_stored_remarks(remarks).map_err(refusal)?;
+    }
     let File { playhead, view, seal: sealed, quiz, .. } = file;
     Ok((Document { scenario, playhead, view, sealed, quiz }, named))
 }

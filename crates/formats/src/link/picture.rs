@@ -5,7 +5,7 @@
 
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::scenario::demo::{PUZZLE, RemarkKind};
+use lightcone_sim::scenario::demo::RemarkKind;
 use lightcone_sim::session::Session;
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 
@@ -83,11 +83,11 @@ impl CarriedRun {
 
 fn withheld(scenario: &Scenario, screen: &Screen, last_shown: Key) -> Option<Withheld> {
     // The rest of a demo answers each question that the picture has not passed.
-    let remarks = scenario.remarks().unwrap_or_default();
+    let remarks = &scenario.remarks;
     let has_open_question = remarks.iter().any(|it| it.kind == RemarkKind::Ask && it.at >= last_shown);
 
     let reasons = [
-        (Withheld::Puzzle, scenario.params.contains_key(PUZZLE)),
+        (Withheld::Puzzle, scenario.puzzle.is_some()),
         (Withheld::Question, screen.question.is_some() || has_open_question),
         (Withheld::HiddenFuture, screen.picture.view.hide_future),
     ];

@@ -94,9 +94,7 @@ pub fn copy_of_span(
     }
 
     let mut copy = copy(scenario, &|_: &str| None);
-    let mut remarks = copy.remarks().unwrap_or_default();
-    remarks.retain(|remark| remark.at <= to);
-    copy.set_remarks(&remarks);
+    copy.remarks.retain(|remark| remark.at <= to);
 
     let narration = copy.narration();
     let is_shown = |entry: &Entry| match entry.action {

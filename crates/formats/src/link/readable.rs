@@ -3,7 +3,6 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::SKETCH;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
 use serde_json::Value;
@@ -30,8 +29,9 @@ pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
     link.pair_unless(scenario.until == usual.until || scenario.features().ends_for_reader, "until", || {
         exact_time(scenario.until)
     });
-    for (name, value) in scenario.params.iter().filter(|(name, _)| *name != MOVES) {
-        link.pair_unless(usual.params.get(name) == Some(value), &format!("{PARAM_PREFIX}{name}"), || {
+    let usual_params = usual.stored_params();
+    for (name, value) in &(Scenario { moves: None, ..scenario.clone() }).stored_params() {
+        link.pair_unless(usual_params.get(name) == Some(value), &format!("{PARAM_PREFIX}{name}"), || {
             param_text(value)
         });
     }
@@ -232,8 +232,8 @@ fn apply_link_pair(
 ) -> Result<(), BadLink> {
     let scenario = &mut document.scenario;
     if let Some(name) = key.strip_prefix(PARAM_PREFIX) {
-        scenario.params.insert(name.to_owned(), param_value(value));
-        return Ok(());
+        let stored = scenario.set_stored_param(name, param_value(value));
+        return stored.map_err(|bad| BadLink::Damaged(crate::text::one_line(&bad.0)));
     }
     if let Some(name) = key.strip_prefix(VIEW_PREFIX) {
         document.view.insert(name.to_owned(), json_value(value));

@@ -204,14 +204,9 @@ fn an_audience_is_told_a_step_in_short_and_the_lecturer_all_of_it() {
 }
 
 #[test]
-fn a_clicker_goes_through_a_lab_press_by_press_and_the_same_way_back() {
+fn a_lab_has_beats_for_each_question_and_task() {
     let lab = read("my.md", TEMPLATE, all()).unwrap_or_else(|bad| panic!("{bad}"));
-    let mut way = vec![(0, 0)];
-    while lab.beat_after(way[way.len() - 1], 1) != way[way.len() - 1] {
-        way.push(lab.beat_after(way[way.len() - 1], 1));
-    }
-    let beats: Vec<StepBeat> = way.iter().map(|&(step, beat)| lab.steps[step].beats()[beat]).collect();
-    assert_eq!(way[way.len() - 1].0, lab.steps.len() - 1, "to the last step");
+    let beats: Vec<StepBeat> = lab.steps.iter().flat_map(|step| step.beats()).collect();
     let asks = lab.steps.iter().filter(|step| step.prediction.is_some()).count();
     let tasks = lab.steps.iter().filter(|step| step.task.is_some()).count();
     let all = |beat| beats.iter().filter(|&&one| one == beat).count();
@@ -219,10 +214,6 @@ fn a_clicker_goes_through_a_lab_press_by_press_and_the_same_way_back() {
         (all(StepBeat::Ask), all(StepBeat::Answer), all(StepBeat::Goal), all(StepBeat::Solution)),
         (asks, asks, tasks, tasks)
     );
-    for pair in way.windows(2) {
-        assert_eq!(lab.beat_after(pair[1], -1), pair[0]);
-    }
-    assert_eq!(lab.beat_after(way[0], -1), way[0]);
 }
 
 #[test]

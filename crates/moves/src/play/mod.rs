@@ -26,7 +26,7 @@ use lightcone_sim::Growing;
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpSource};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::moves::{MAX_MOVES, MOVES, PlayedMove};
+use lightcone_sim::scenario::moves::{MAX_MOVES, PlayedMove};
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -192,10 +192,7 @@ impl<'a> Player<'a> {
 
     /// The compiled scenario, which ends with the last move.
     pub fn scenario(&self) -> Scenario {
-        let mut scenario = Scenario { until: self.now.at, ..self.session().scenario().clone() };
-        scenario.params.insert(MOVES.to_owned(), serde_json::to_value(self.records()).unwrap_or_default());
-        scenario.set_remarks(&self.remarks());
-        scenario
+        Scenario { until: self.now.at, moves: Some(self.records()), remarks: self.remarks(), ..self.session().scenario().clone() }
     }
 
     fn records(&self) -> Vec<PlayedMove> {
@@ -372,14 +369,14 @@ impl<'a> Player<'a> {
 }
 
 /// The scenario's record of its moves, with an empty one for the boot if it has none.
-pub(crate) fn records(scenario: &Scenario) -> Result<Vec<PlayedMove>, String> {
-    let mut played = scenario.played_moves().map_err(|bad| bad.0)?.unwrap_or_default();
+pub(crate) fn records(scenario: &Scenario) -> Vec<PlayedMove> {
+    let mut played = scenario.moves.clone().unwrap_or_default();
     if played.first().is_none_or(|first| !first.line.starts_with(crate::text::BOOT)) {
         let mut boot = PlayedMove::default();
         boot.line = crate::text::BOOT.to_owned();
         played.insert(0, boot);
     }
-    Ok(played)
+    played
 }
 
 /// The time `delay` after `at`, if a run can last that long.

@@ -31,8 +31,8 @@ impl OwnMove {
             return Err("a puzzle takes only moves".to_owned());
         }
 
-        let given = records(start)?;
-        let played = records(scenario)?;
+        let given = records(start);
+        let played = records(scenario);
         let moves = Language { entry, scenario }.recorded()?;
         let is_kept = given.iter().map(|it| &it.line).eq(played.iter().take(given.len()).map(|it| &it.line));
         let interrupts = moves.get(given.len()).is_some_and(|first| first.start != Start::Afterwards);

@@ -10,8 +10,7 @@ mod lines;
 
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::scenario::demo::PUZZLE;
-use serde_json::json;
+use lightcone_sim::scenario::demo::PuzzleText;
 
 pub use self::attempt::OwnMove;
 pub use self::fault::Fault;
@@ -45,19 +44,14 @@ pub struct Puzzle {
 impl Puzzle {
     /// The puzzle that a run belongs to.
     pub fn of(scenario: &Scenario) -> Option<Puzzle> {
-        let stored = scenario.params.get(PUZZLE).filter(|_| scenario.has_moves())?;
-        let mut puzzle = Puzzle::read(stored.get("text")?.as_str()?).ok()?;
-        puzzle.par = stored.get("par")?.as_u64()?.try_into().ok()?;
-        puzzle.is_given_away = stored.get("given-away")?.as_bool()?;
-        Some(puzzle)
+        let stored = scenario.puzzle.as_ref().filter(|_| scenario.has_moves())?;
+        let puzzle = Puzzle::read(&stored.text).ok()?;
+        Some(Puzzle { par: stored.par, is_given_away: stored.given_away, ..puzzle })
     }
 
     /// Replaces the puzzle that a run carries by the students' copy. Removes a text that is no puzzle.
     pub fn conceal_solution(scenario: &mut Scenario) {
-        match Puzzle::of(scenario) {
-            Some(puzzle) => scenario.params[PUZZLE]["text"] = puzzle.for_students().into(),
-            None => _ = scenario.params.remove(PUZZLE),
-        }
+        scenario.puzzle = Puzzle::of(scenario).map(|puzzle| PuzzleText { text: puzzle.for_students(), par: puzzle.par, given_away: puzzle.is_given_away });
     }
 
     /// A sentence that lists the allowed faults.
@@ -162,8 +156,7 @@ impl Puzzle {
     }
 
     pub(crate) fn carried_by(&self, mut scenario: Scenario, is_given_away: bool) -> Scenario {
-        let stored = json!({ "text": self.text(), "par": self.par, "given-away": is_given_away });
-        scenario.params.insert(PUZZLE.to_owned(), stored);
+        scenario.puzzle = Some(PuzzleText { text: self.text(), par: self.par, given_away: is_given_away });
         scenario.confirm_remarks();
         scenario
     }

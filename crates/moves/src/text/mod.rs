@@ -42,10 +42,10 @@ pub(crate) struct Language<'a> {
 impl Language<'_> {
     /// The moves in the scenario's record, beginning with `Deed::Boot`.
     pub fn recorded(self) -> Result<Vec<Move>, String> {
-        self.scenario.played_moves().map_err(|bad| bad.0)?.ok_or("this is no run of moves")?;
-        let records = records(self.scenario)?;
+        self.scenario.moves.as_ref().ok_or("this is no run of moves")?;
+        let records = records(self.scenario);
         let mut moves = records.iter().map(|it| self.recorded_move(it)).collect::<Result<Vec<_>, _>>()?;
-        for remark in self.scenario.remarks().map_err(|bad| bad.0)? {
+        for remark in self.scenario.remarks.iter().cloned() {
             moves
                 .get_mut(remark.after)
                 .ok_or("a note follows a move that the run lacks")?

@@ -72,7 +72,7 @@ fn remarks_stay_through_edits_and_are_shown_while_they_are_true() {
     assert_eq!(captions(&longer)[..4], captions(&demo));
     assert_eq!(captions(&edited(&demo, crash(), stops[1].at))[1..], ["A leads.", ""]);
 
-    let restart = demo.played_moves().unwrap().unwrap()[1].entries[0];
+    let restart = demo.moves.clone().unwrap()[1].entries[0];
     let without_restart = edited(&demo, Gesture::Remove(restart), Key::end_of(demo.until));
     assert!(write(&without_restart).ends_with("note: B has voted twice.\n"));
     assert_eq!(captions(&without_restart), captions(&demo)[..2]);

@@ -9,9 +9,6 @@ use serde_json::{Map, Value, json};
 
 use crate::ids::MsgId;
 use crate::rules::{VARIANT, sign, variant};
-use crate::scenario::CALL_NAMES;
-use crate::scenario::demo::{PUZZLE, REMARKS};
-use crate::scenario::moves::MOVES;
 use crate::scenario::{Action, Entry, Scenario, located};
 use crate::session::Session;
 use crate::sorted;
@@ -39,8 +36,9 @@ const REPLACED_FIELDS: [&str; 7] = ["nodes", "names", "network", "faults", "cloc
 pub fn patch_between(from: &Scenario, to: &Scenario) -> Value {
     let mut patch = changes(&fields(from), &fields(to));
     patch.retain(|name, _| REPLACED_FIELDS.contains(&name.as_str()));
-    if from.params != to.params {
-        patch.insert(PARAMS.to_owned(), changes(&from.params, &to.params).into());
+    let params = changes(&from.stored_params(), &to.stored_params());
+    if !params.is_empty() {
+        patch.insert(PARAMS.to_owned(), params.into());
     }
 
     let without: Vec<Value> = entries_only_in(from, to).map(|entry| entry.id.0.into()).collect();
@@ -58,7 +56,7 @@ pub fn patch_between(from: &Scenario, to: &Scenario) -> Value {
 pub fn patched(scenario: &Scenario, patch: &Value) -> Result<Scenario, String> {
     let patch = patch.as_object().ok_or("a patch is an object, such as {\"without\": [1]}")?;
     let mut fields = fields(scenario);
-    let mut params = scenario.params.clone();
+    let mut params = scenario.stored_params();
     let mut kept = scenario.script.clone();
     fields.remove("script");
 
@@ -79,10 +77,11 @@ pub fn patched(scenario: &Scenario, patch: &Value) -> Result<Scenario, String> {
         }
     }
 
+    fields.insert(PARAMS.to_owned(), params.into());
     let mut result: Scenario = located::read(fields.into()).map_err(|bad| bad.to_string())?;
     result.script.append(&mut kept);
     sorted::sort_by_key(&mut result.script, |entry| entry.id);
-    Ok(Scenario { params, ..result })
+    Ok(result)
 }
 
 /// Returns the patch that switches back to the correct protocol, if the run uses a variant that deliberately leaves out
@@ -183,7 +182,7 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
         .any(|key| REPLACED_FIELDS.contains(&key.as_str()) && !(is_call && key == "workload"));
 
     Some(match (&fresh[..], &added[..], &removed[..]) {
-        _ if old.params != new.params || has_other_setting => return None,
+        _ if old.params != new.params || old.moves != new.moves || has_other_setting => return None,
         // One added call. If it also adds a client, each partition's entry is rewritten to put that client on one side,
         // and so appears in both `added` and `removed`.
         ([Action::Op { client, op, .. }], ..) if added.len() == removed.len() + 1 => {
@@ -254,10 +253,6 @@ fn describe_changed_setting(old: &Scenario, new: &Scenario) -> Option<String> {
     let mut all = changes(&fields(old), &fields(new));
     all.retain(|key, _| REPLACED_FIELDS.contains(&key.as_str()));
     all.extend(changes(&old.params, &new.params));
-    all.remove(MOVES);
-    all.remove(REMARKS);
-    all.remove(PUZZLE);
-    all.remove(CALL_NAMES);
 
     let (key, value) = all.iter().next().filter(|_| all.len() == 1)?;
     let key = key.replace('_', " ");

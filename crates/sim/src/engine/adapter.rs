@@ -22,9 +22,6 @@ use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
 use crate::protocol::{Awaited, Ctx, Event, Info, LogView, MsgView, Parts, Protocol, Status, View, Weight};
-use crate::scenario::CALL_NAMES;
-use crate::scenario::demo::{PUZZLE, REMARKS};
-use crate::scenario::moves::MOVES;
 use crate::scenario::params;
 use crate::stretch::STRETCH;
 use crate::time::Ns;
@@ -94,10 +91,6 @@ pub(crate) fn configure<P: Protocol>(mut params: Option<Json>, nodes: Nodes) -> 
 fn remove_engine_params(params: &mut Option<Json>) {
     if let Some(Json::Object(params)) = params {
         params.remove(STRETCH);
-        params.remove(MOVES);
-        params.remove(REMARKS);
-        params.remove(PUZZLE);
-        params.remove(CALL_NAMES);
     }
 }
 

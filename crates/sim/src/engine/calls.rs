@@ -6,7 +6,6 @@ use std::sync::PoisonError;
 use super::Engine;
 use crate::ids::MsgId;
 use crate::protocol::spoken;
-use crate::scenario::CALL_NAMES;
 use crate::sorted::Map;
 
 /// The words for the calls that have been made so far.
@@ -28,11 +27,11 @@ impl Engine {
     /// Like `spoken_call`, but a name from the scenario comes first.
     pub(super) fn named_call(&self, index: usize, place: usize) -> Option<(String, Option<String>)> {
         let (request, answer) = self.spoken_call(index, place)?;
-        let name = self.scenario.params.get(CALL_NAMES).and_then(|names| {
+        let name = Some(&self.scenario.call_names).filter(|names| !names.is_empty()).and_then(|names| {
             let written = self.machine.op(index, place, false)?.0;
-            names.get(&written).or(names.get(&request))?.as_str()
+            names.get(&written).or(names.get(&request))
         });
-        Some((name.map_or(request, str::to_owned), answer))
+        Some((name.cloned().unwrap_or(request), answer))
     }
 
     /// A message's label in words. A client's request whose label is its call, also without the verb, such as `x=1` or `x?`, gets

@@ -102,7 +102,7 @@ impl Engine {
             is_sketch: false,
             features: scenario.features(),
             fog: None,
-            moves: scenario.played_moves()?,
+            moves: scenario.moves.clone(),
             revised: None,
             marks: Vec::new(),
             vectors: Vectors::new(set.len()),

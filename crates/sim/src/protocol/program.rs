@@ -34,8 +34,8 @@ pub fn scenario(entry: &ProtocolEntry, source: &str) -> Scenario {
     scenario
 }
 
-/// Prefixes a program's error message with its line number. The message becomes the text of a `BadScenario` or a
-/// `Violation`. Those released structs have no field for a line number, so [`line_in`] parses it from the text.
+/// Prefixes a program's error message with its line number. The message travels as the text that `Protocol::new` or a
+/// monitor gives, so the editor finds the line with [`line_in`].
 pub fn at_line(line: u32, error: &str) -> String {
     format!("line {line}: {error}")
 }

@@ -12,12 +12,6 @@ use crate::sorted;
 use crate::time::Ns;
 use crate::validate::{BadScenario, MAX_TEXT, MAX_UNTIL};
 
-/// The parameter that holds a scenario's remarks. Every protocol accepts it, like [`MOVES`](super::moves::MOVES).
-pub const REMARKS: &str = "demo-remarks";
-
-/// The parameter that holds the text of a puzzle, which `lightcone-moves` reads. Every protocol accepts it.
-pub const PUZZLE: &str = "puzzle-text";
-
 pub const MAX_REMARKS: usize = 600;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,6 +40,17 @@ impl Remark {
     pub fn new(kind: RemarkKind, text: String) -> Remark {
         Remark { kind, text, after: 0, at: Key::end_of(Ns::ZERO), fingerprint: 0 }
     }
+}
+
+/// The puzzle that a run belongs to. The crate `lightcone-moves` reads its text.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct PuzzleText {
+    pub text: String,
+    /// The number of moves in the author's solution, which the students' copy of the text lacks.
+    pub par: usize,
+    /// Whether the run has the author's solution in place of the reader's moves.
+    pub given_away: bool,
 }
 
 /// The remarks that hold for a run, by the moments at which a demo waits for a press.
@@ -83,62 +88,45 @@ impl Narration {
     }
 }
 
+pub(super) fn check(scenario: &Scenario) -> Result<(), BadScenario> {
+    let is_bad = |it: &Remark| it.text.len() > MAX_TEXT || it.text.contains(char::is_control) || it.at.at > MAX_UNTIL;
+    if scenario.remarks.len() > MAX_REMARKS || scenario.remarks.iter().any(is_bad) {
+        return Err(BadScenario(format!(
+            "a demo has at most {MAX_REMARKS} notes and questions within its run, each one line of up to {MAX_TEXT} bytes"
+        )));
+    }
+    Ok(())
+}
+
 impl Scenario {
-    /// All remarks in order, also the outdated ones.
-    pub fn remarks(&self) -> Result<Vec<Remark>, BadScenario> {
-        let Some(record) = self.params.get(REMARKS) else { return Ok(Vec::new()) };
-        let remarks: Vec<Remark> = serde_json::from_value(record.clone())
-            .map_err(|error| BadScenario(format!("the demo's notes are invalid: {error}")))?;
-        let is_bad = |it: &Remark| {
-            it.text.len() > MAX_TEXT || it.text.contains(char::is_control) || it.at.at > MAX_UNTIL
-        };
-        if remarks.len() > MAX_REMARKS || remarks.iter().any(is_bad) {
-            return Err(BadScenario(format!(
-                "a demo has at most {MAX_REMARKS} notes and questions within its run, each one line of up to {MAX_TEXT} bytes"
-            )));
-        }
-        Ok(remarks)
-    }
-
-    pub fn set_remarks(&mut self, remarks: &[Remark]) {
-        match serde_json::to_value(remarks) {
-            Ok(record) if !remarks.is_empty() => self.params.insert(REMARKS.to_owned(), record),
-            _ => self.params.remove(REMARKS),
-        };
-    }
-
     /// Records that the remarks were written for this very run.
     pub fn confirm_remarks(&mut self) {
-        let mut remarks = self.remarks().unwrap_or_default();
         let fingerprint = self.fingerprints();
-        remarks.iter_mut().for_each(|remark| remark.fingerprint = fingerprint(remark.at.at));
-        self.set_remarks(&remarks);
+        self.remarks.iter_mut().for_each(|remark| remark.fingerprint = fingerprint(remark.at.at));
     }
 
     /// Writes the parameters in another way that means the same, such as with or without their defaults. The remarks
     /// that were shown stay shown.
     pub fn restate_params(&mut self, restate: impl FnOnce(&mut Map<String, Value>)) {
-        let mut remarks = self.remarks().unwrap_or_default();
-        if remarks.is_empty() {
+        if self.remarks.is_empty() {
             return restate(&mut self.params);
         }
 
         let before = self.settings_fingerprint();
         restate(&mut self.params);
         let difference = before ^ self.settings_fingerprint();
-        remarks.iter_mut().for_each(|remark| remark.fingerprint ^= difference);
-        self.set_remarks(&remarks);
+        self.remarks.iter_mut().for_each(|remark| remark.fingerprint ^= difference);
     }
 
     /// `None` if the run has no remarks, or an edit has outdated all of them.
     pub fn narration(&self) -> Option<Narration> {
-        let remarks = self.remarks().ok().filter(|all| !all.is_empty())?;
+        let remarks = Some(&self.remarks).filter(|all| !all.is_empty())?;
         let fingerprint = self.fingerprints();
         let count = remarks.iter().take_while(|it| it.fingerprint == fingerprint(it.at.at)).count();
         let (valid, outdated) = remarks.split_at(count);
         let last = valid.last()?.at;
 
-        let moves = self.played_moves().ok()?.unwrap_or_default();
+        let moves = self.moves.as_deref().unwrap_or_default();
         let mut narration = Narration { title: String::new(), stops: Vec::new() };
         narration.stop_mut(moves.first().map_or(valid[0].at, |first| first.just_before()));
         for overlapping in moves.chunk_by(|one, next| next.at <= one.end) {

@@ -18,6 +18,7 @@ pub mod postpone;
 mod serde_errors;
 pub mod shorthand;
 pub mod spelling;
+mod stored;
 pub mod validate;
 pub(crate) mod workload;
 pub(crate) mod written;
@@ -25,6 +26,9 @@ pub(crate) mod written;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use self::demo::{PuzzleText, Remark};
+use self::moves::PlayedMove;
+use self::stored::Stored;
 use crate::faults::Fault;
 use crate::ids::{EntryId, NodeId, Nodes};
 use crate::sorted;
@@ -37,48 +41,43 @@ pub use self::network::{CutRule, Latency, LinkSpec, Network, Reorder, Timing};
 pub use self::place::Place;
 pub use self::workload::fill as fill_op;
 
-/// The parameter that names calls for pictures and captions, as in `{"put x 1": "Ann's order"}`. Every protocol accepts
-/// it.
-pub const CALL_NAMES: &str = "call-names";
-
 /// The format's version. A file or link with a newer one is refused.
 pub const VERSION: u32 = 1;
 
-/// Everything that decides a run.
+/// Everything that decides a run, and the words that come with it. The fields after `script` change no event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(try_from = "Stored", into = "Stored")]
 pub struct Scenario {
     /// Format version, [`VERSION`].
     pub version: u32,
     /// The protocol's name: `raft`.
     pub protocol: String,
     /// The protocol's parameters. Missing ones take their defaults.
-    #[serde(default)]
     pub params: Map<String, Value>,
     /// The number of servers.
     pub nodes: u16,
     /// Display names. Other nodes are shown by their ID.
-    #[serde(default, skip_serializing_if = "sorted::Map::is_empty")]
     pub names: sorted::Map<NodeId, String>,
-    #[serde(default)]
     pub network: Network,
     /// Random faults of servers and links. Like the network, they are part of the setup, not of the script.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<Fault>,
     /// Initial clock settings. Other nodes' clocks show true time.
-    #[serde(default)]
     pub clocks: sorted::Map<NodeId, ClockSpec>,
     /// The operations that clients call automatically.
-    #[serde(default)]
     pub workload: Workload,
     /// The seed of all random decisions.
     pub seed: u64,
     /// The end of the run, in true time.
-    #[serde(deserialize_with = "shorthand::deserialize_time")]
     pub until: Ns,
     /// The user's interventions. They act in order of (time, rank), whatever their order in the list.
-    #[serde(default)]
     pub script: Vec<Entry>,
+    /// The [moves] from which the script was compiled. `None` for a timed run.
+    pub moves: Option<Vec<PlayedMove>>,
+    /// A [demo]'s title, notes and questions in order, also those that an edit has outdated.
+    pub remarks: Vec<Remark>,
+    pub puzzle: Option<PuzzleText>,
+    /// Names of calls for pictures and captions, such as "Ann's order" for `put x 1`.
+    pub call_names: sorted::Map<String, String>,
 }
 
 impl Scenario {
@@ -97,6 +96,10 @@ impl Scenario {
             seed: 1,
             until: Ns::s(10),
             script: Vec::new(),
+            moves: None,
+            remarks: Vec::new(),
+            puzzle: None,
+            call_names: sorted::Map::new(),
         }
     }
 

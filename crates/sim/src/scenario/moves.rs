@@ -8,15 +8,9 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{EntryId, OpId, OpSource};
 use crate::order::Key;
 use crate::scenario::Scenario;
-use crate::scenario::demo::REMARKS;
 use crate::time::Ns;
 use crate::trace::Trace;
 use crate::validate::{BadScenario, MAX_UNTIL};
-
-/// The parameter that holds the record. Every protocol accepts it, like `start`. It is not a field of [`Scenario`],
-/// because a new field would break other crates that build that struct with a literal. A saved file stores the record
-/// beside its scenario.
-pub const MOVES: &str = "played-moves";
 
 pub const MAX_MOVES: usize = 300;
 
@@ -68,7 +62,7 @@ impl PlayedMove {
 impl Scenario {
     /// Whether this scenario is driven by moves. True even before the first move.
     pub fn has_moves(&self) -> bool {
-        self.params.contains_key(MOVES)
+        self.moves.is_some()
     }
 
     /// Whether the moves must be played again, because their script was compiled under the other settings of `before`.
@@ -76,25 +70,21 @@ impl Scenario {
         self.has_moves() && !self.is_same_world(before)
     }
 
-    /// `None` unless this is a run of moves.
-    pub fn played_moves(&self) -> Result<Option<Vec<PlayedMove>>, BadScenario> {
-        let Some(record) = self.params.get(MOVES) else { return Ok(None) };
-        let moves: Vec<PlayedMove> = serde_json::from_value(record.clone())
-            .map_err(|error| BadScenario(format!("the moves are invalid: {error}")))?;
-
-        let is_in_order = moves.is_sorted_by_key(PlayedMove::start)
-            && moves.iter().all(|it| Ns::ZERO < it.at && it.at <= it.end && it.end <= MAX_UNTIL);
-        if !is_in_order || moves.len() > MAX_MOVES {
-            return Err(BadScenario(format!("a run has at most {MAX_MOVES} moves, in the order of time")));
-        }
-        Ok(Some(moves))
-    }
-
     /// Removes the record of the moves, and a demo's remarks. The script stays, so the run has the same events.
     pub fn forget_moves(&mut self) {
-        self.params.remove(REMARKS);
-        self.params.remove(MOVES);
+        self.moves = None;
+        self.remarks.clear();
     }
+}
+
+pub(super) fn check(scenario: &Scenario) -> Result<(), BadScenario> {
+    let moves = scenario.moves.as_deref().unwrap_or_default();
+    let is_in_order = moves.is_sorted_by_key(PlayedMove::start)
+        && moves.iter().all(|it| Ns::ZERO < it.at && it.at <= it.end && it.end <= MAX_UNTIL);
+    if !is_in_order || moves.len() > MAX_MOVES {
+        return Err(BadScenario(format!("a run has at most {MAX_MOVES} moves, in the order of time")));
+    }
+    Ok(())
 }
 
 impl Trace {

@@ -10,9 +10,6 @@ use crate::faults::RandomFaultKind;
 use crate::given::START;
 use crate::ids::excerpt;
 use crate::protocol::Protocol;
-use crate::scenario::CALL_NAMES;
-use crate::scenario::demo::{PUZZLE, REMARKS};
-use crate::scenario::moves::MOVES;
 use crate::scenario::named::{Description, NamedEntries, NamedEntry};
 use crate::scenario::{
     Action, ClockSpec, Entry, Latency, Reorder, Scenario, Timing, VERSION, located, node_names, shorthand,
@@ -203,7 +200,7 @@ fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Re
 
 /// Whether a scenario may have this parameter, although its protocol does not list it.
 pub fn is_common_param(name: &str) -> bool {
-    [START, STRETCH, MOVES, REMARKS, PUZZLE, CALL_NAMES].contains(&name)
+    [START, STRETCH].contains(&name)
 }
 
 /// The scenario's parameters merged over the defaults; `None` if the protocol's parameter type is not a JSON object.
@@ -251,6 +248,8 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
 
 /// Validates the parts of a scenario that do not depend on its protocol.
 pub fn check(scenario: &Scenario) -> Result<(), BadScenario> {
+    super::moves::check(scenario)?;
+    super::demo::check(scenario)?;
     if scenario.version != VERSION {
         return bad(format!("format version {} is unknown: the present one is {VERSION}", scenario.version));
     }

@@ -86,7 +86,7 @@ pub trait Session {
     fn op(&self, id: OpId) -> Option<(String, Option<String>)>;
 
     /// A call and its result as a reader gets them: `write x=1` for `put x 1`, or the call's
-    /// [name](crate::scenario::CALL_NAMES).
+    /// [name](Scenario::call_names).
     fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
         self.op(id)
     }

@@ -6,7 +6,6 @@ pub mod files;
 mod list;
 
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::scenario::demo::PUZZLE;
 use yew::prelude::*;
 
 use self::list::List;
@@ -20,7 +19,7 @@ use crate::state::actions::{Actions, Pop};
 pub fn are_offered(actions: &Actions, scenario: &Scenario) -> bool {
     let has_site = !dom::is_saved_file() && at_hand().is_none();
     let is_chosen =
-        actions.config.is_hosted || actions.config.arranges_views || scenario.params.contains_key(PUZZLE);
+        actions.config.is_hosted || actions.config.arranges_views || scenario.puzzle.is_some();
     has_site && !is_chosen && scenario.features().has_protocol
 }
 

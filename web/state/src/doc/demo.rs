@@ -68,7 +68,7 @@ impl OpenDocument {
         let count = |stops: &[DemoStop]| stops.iter().filter(has_words).count();
 
         let has_same_remarks =
-            edited.remarks().map(|it| it.len()) == self.scenario.remarks().map(|it| it.len());
+            edited.remarks.len() == self.scenario.remarks.len();
         if has_same_remarks && old.is_some_and(|old| count(&old.stops) > count(self.demo_stops())) {
             self.notice = Some(OUTDATED.into());
         }

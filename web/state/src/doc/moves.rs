@@ -5,7 +5,6 @@ use lightcone_sim::ask::patch_between;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::{self, VARIANT};
-use lightcone_sim::scenario::moves::MOVES;
 use lightcone_sim::scenario::{Action, Scenario, Target};
 use lightcone_sim::time::Ns;
 use serde_json::Value;
@@ -129,7 +128,7 @@ impl OpenDocument {
     /// If the script no longer comes from the moves, as after a search, the moves are dropped.
     pub(super) fn apply_to_moves(&mut self, mut scenario: Scenario) {
         let was_at_end = self.now.at >= self.scenario.until || !self.editing().ends_with_edits;
-        let has_same_moves = scenario.params.get(MOVES) == self.scenario.params.get(MOVES);
+        let has_same_moves = scenario.moves == self.scenario.moves;
         let is_compiled =
             !has_same_moves || demo(&scenario).and_then(Demo::replay).is_ok_and(|it| it.scenario == scenario);
         let acts_by_itself = !scenario.faults.is_empty() || scenario.workload.count != Some(0);

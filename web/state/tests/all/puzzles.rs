@@ -71,8 +71,8 @@ fn untreated(reader: &Reader, solved: &dyn Session, until: Key) -> Option<(MsgId
 fn solve(rung: &Rung, referee: &Referee) -> Reader {
     let solution = rung.puzzle.with_solution_of(&rung.puzzle, all()).unwrap();
     let solved = Reader::with_clock(&solution.clone().into(), || 0.0).doc.run.clone();
-    let moves = solution.played_moves().unwrap().unwrap();
-    let given = referee.start.played_moves().unwrap().unwrap().len();
+    let moves = solution.moves.clone().unwrap();
+    let given = referee.start.moves.clone().unwrap().len();
 
     let mut reader = Reader::of_moves(&rung.puzzle.for_students());
     for (place, one) in moves.iter().enumerate().skip(given) {
