@@ -1,5 +1,6 @@
 //! Checks that a node's reconstructed past state equals the state that it had during the run.
 
+use lightcone_sim::Protocol;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::Cursor;

@@ -65,5 +65,5 @@ fn silence_has_no_known_cause() {
 #[test]
 fn the_opened_run_watches_the_students_invariants() {
     let (scenario, _) = failed(&format!(r#"{FORGETFUL} invariant("mine", () => true);"#)).run.unwrap();
-    assert!((find("own").unwrap().start)(scenario).unwrap().monitors().contains(&"mine"));
+    assert!((find("own").unwrap().start)(scenario).unwrap().simulation().monitors().contains(&"mine"));
 }

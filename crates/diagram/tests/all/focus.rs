@@ -1,4 +1,5 @@
 use crate::common::{count, is, raft, run, troubled};
+use lightcone_diagram::Ink;
 use lightcone_diagram::focus::{MOST_GROUPS, Marks, find, split_remark};
 use lightcone_diagram::{
     Flaw, Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Target, Theme, TimeScale, View, flaws,
@@ -127,7 +128,7 @@ fn only_the_focus_is_strong_and_a_broadcast_has_one_label() {
     let session = run(raft(1));
     let asked = focus(&["RequestVote"], (0, 205));
     let marks = find(&*session, &asked).expect("an election");
-    for layout in [Layout::framed, Layout::new].map(|lay| lay(&*session, &view(asked.clone()), DESK)) {
+    for layout in [Layout::framed(&*session, &view(asked.clone()), DESK, Ink::NONE), Layout::new(&*session, &view(asked.clone()), DESK)] {
         let scene = layout.scene(&*session, &at_end(&asked));
         for shape in shapes(&scene).filter(|shape| is(shape, "arrow")) {
             assert_eq!(

@@ -1,3 +1,4 @@
+use lightcone_diagram::Ink;
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Focus, Frame, Geometry, Layout, Scene, Space, View, cluster, flaws, shapes};
 use lightcone_sim::order::Key;

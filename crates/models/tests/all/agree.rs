@@ -1,5 +1,6 @@
 //! Verifies the explorer results that the labs on agreement quote.
 
+use lightcone_sim::Protocol;
 use lightcone_explore::{Counterexample, Network, Progress, Report};
 use lightcone_labs::Lab;
 use lightcone_models::{Query, Question, find};

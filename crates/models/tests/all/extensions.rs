@@ -1,5 +1,6 @@
 //! Explores Raft's extensions: omitting a rule causes a violation, and keeping it does not.
 
+use lightcone_sim::Run;
 use lightcone_explore::{Counterexample, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::consensus::raft::Raft;

@@ -1,5 +1,6 @@
 //! The adversary of Fischer, Lynch and Paterson against a deterministic Ben-Or.
 
+use lightcone_sim::Run;
 use lightcone_explore::valency::{Adversary, Schedule, Stop, Valency};
 use lightcone_explore::{Assumptions, Budgets, Network, Space, Watched, story};
 use lightcone_protocols::consensus::ben_or::{BenOr, Coin, Params};

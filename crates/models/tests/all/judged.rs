@@ -1,5 +1,6 @@
 //! Tests linearizability, `sometimes` properties and transition properties.
 
+use lightcone_sim::Run;
 use lightcone_explore::linear::{ClientEvent, first_unexplained, history};
 use lightcone_explore::{Limits, Progress, Report};
 use lightcone_models::{Query, Question, find};

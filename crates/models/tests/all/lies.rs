@@ -1,5 +1,7 @@
 //! Tests that Byzantine messages cause violations that crashes cannot, and that these replay.
 
+use lightcone_sim::Protocol;
+use lightcone_sim::Run;
 use lightcone_explore::{Intervention, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::consensus::raft::Raft;

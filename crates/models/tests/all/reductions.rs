@@ -2,6 +2,8 @@
 //!
 //! `cargo test --profile heavy --test models reductions -- --ignored --nocapture` prints the table that docs/reference/hunting.md quotes.
 
+use lightcone_sim::Protocol;
+use lightcone_sim::Run;
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::consensus::paxos::Paxos;

@@ -1,5 +1,7 @@
 //! Tests known counterexamples: the violated property, the path length, and the replay.
 
+use lightcone_sim::Protocol;
+use lightcone_sim::Run;
 use lightcone_explore::{Counterexample, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;

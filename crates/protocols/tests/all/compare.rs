@@ -5,7 +5,6 @@ use lightcone_sim::compare::Divergence;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
 use lightcone_story::*;

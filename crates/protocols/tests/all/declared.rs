@@ -2,7 +2,6 @@
 
 use lightcone_protocols::{all, find};
 use lightcone_sim::call::CallStatus;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::Session;
 use lightcone_sim::stretch;
 
@@ -25,7 +24,7 @@ fn the_help_of_each_duration_names_its_unit() {
 
 #[test]
 fn each_button_is_an_operation() {
-    assert_eq!(find("ids").unwrap().buttons(), ["new 1", "find"]);
+    assert_eq!(find("ids").unwrap().info.buttons, ["new 1", "find"]);
     for entry in all() {
         for button in entry.info.buttons {
             assert_eq!((entry.check_op)(&button.replace("{n}", "1")).err(), None, "{}", entry.name);

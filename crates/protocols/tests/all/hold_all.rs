@@ -3,7 +3,6 @@
 use lightcone_protocols::avoiding_consensus::gossip::Gossip;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;

@@ -2,7 +2,6 @@ use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};

@@ -1,6 +1,7 @@
 use std::fs;
 use std::path::Path;
 
+use lightcone_sim::protocol::default_scenario;
 use lightcone_protocols::all;
 use lightcone_protocols::nodes::stream::Stream;
 use lightcone_sim::protocol::Protocol;
@@ -10,7 +11,7 @@ use lightcone_story::*;
 
 #[test]
 fn what_is_told_of_a_node_is_told_by_its_name() {
-    let scenario = with(Stream::scenario(None), "transport", "datagrams");
+    let scenario = with(default_scenario::<Stream>(None), "transport", "datagrams");
     let mut scenario = with(scenario, "numbers", false);
     scenario.names.insert(A, "bank".to_owned());
     (scenario.network.duplicate_ppm, scenario.until) = (400_000, Ns::s(1));
@@ -96,7 +97,7 @@ fn a_layer_of_connections_has_no_parameter_that_the_protocol_has_too() {
         let names = |params: serde_json::Value| params.as_object().map_or(0, serde_json::Map::len);
         let usual = |entry: &lightcone_sim::registry::ProtocolEntry| names((entry.default_params)());
         assert_eq!(usual(connected()), usual(entry) + 6, "{}", entry.name);
-        assert_eq!(connected().params.len(), entry.info.params.len() + 6, "{}", entry.name);
+        assert_eq!(connected().info.params.len(), entry.info.params.len() + 6, "{}", entry.name);
         found += 1;
     }
     assert!(found >= 3);

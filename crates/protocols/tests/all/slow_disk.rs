@@ -4,7 +4,6 @@ use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::consistency::single::Single;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WorkloadMode};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind};

@@ -80,7 +80,7 @@ fn sweep_any_strokes_and_any_damage_give_an_error_or_a_sketch_that_runs_and_read
 
             let public = lightcone_sketch::public_text(&text);
             assert_eq!(written(&public), written(&text));
-            assert_eq!(run(&public).has_own_times(), run(&text).has_own_times(), "{text}");
+            assert_eq!(run(&public).sketch().has_own_times(), run(&text).sketch().has_own_times(), "{text}");
             assert_eq!(lightcone_sketch::public_text(&public), public);
             runs += 1;
         }

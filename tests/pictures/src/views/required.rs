@@ -1,7 +1,7 @@
 //! The texts that a view must show. They come from the run, and not from the code that draws it.
 
 use lightcone_diagram::focus::{find, split_remark};
-use lightcone_diagram::{Focus, View, table};
+use lightcone_diagram::{Focus, View};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::illustration::Form;
 use lightcone_sim::order::Key;

@@ -154,7 +154,7 @@ fn results(session: &dyn Session, until: Ns) -> BTreeSet<String> {
 fn sweep_common_marks_have_equal_places_and_the_sentence_agrees_with_both_runs() {
     let mut faults = Vec::new();
     for ((name, before, _), seed) in moments(4 * sample_step()).zip(0..) {
-        let ops = lightcone_protocols::find(&before.scenario().protocol).unwrap().ops;
+        let ops = lightcone_protocols::find(&before.scenario().protocol).unwrap().info.ops;
         let edited = Random::new(seed).edit(before.scenario(), &*before, ops);
         let Edited { after, endings, picture } = Edited::new(before.scenario(), &edited);
         let sessions = [&*before, &*after];

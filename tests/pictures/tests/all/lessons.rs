@@ -1,5 +1,6 @@
 //! The pictures of the ready-made lessons.
 
+use lightcone_diagram::Ink;
 use lightcone_diagram::{Frame, Layout, Space, View, flaws, focus};
 use lightcone_labs::lessons;
 use lightcone_protocols::{all, find};

@@ -26,7 +26,7 @@ fn scenarios() -> Vec<Scenario> {
     let mut prepared = Vec::new();
     for entry in all().iter().filter(|entry| !entry.is_program()) {
         let usual = (entry.scenario)(None);
-        if (entry.start)(usual.clone()).expect("a run").pseudocode().is_none() {
+        if (entry.start)(usual.clone()).expect("a run").simulation().pseudocode().is_none() {
             continue;
         }
 

@@ -104,7 +104,7 @@ fn status(actions: &Actions, doc: &OpenDocument, props: &EditorProps) -> (Html, 
         let text = format!("Not run: {error}.{diagram}");
         return (html! { <p class="wrong">{ text }</p> }, program::line_in(error));
     }
-    if let Some(runaway) = doc.run.simulation().runaway() {
+    if let Some(runaway) = doc.run.runaway() {
         let text = format!("Stopped at {}: {runaway}.", words::clock(doc.run.reached()));
         return (html! { <p class="wrong">{ text }</p> }, None);
     }

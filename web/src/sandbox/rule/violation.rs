@@ -196,7 +196,7 @@ fn own_violation(doc: &OpenDocument) -> Option<(Key, Option<String>)> {
 /// Finds one of the protocol's examples that has the same variant and violates an invariant. Returns it with the
 /// violation's moment and description. A hunt would need thousands of runs to find a case like Raft's Figure 8.
 fn failing_example(own: &Scenario, adapt: impl Fn(Scenario) -> Scenario) -> Option<(Scenario, Key, String)> {
-    let examples = (protocol(&own.protocol)?.examples)().into_iter().map(|(_, example)| example);
+    let examples = (protocol(&own.protocol)?.info.examples)().into_iter().map(|(_, example)| example);
     let examples = examples.filter(|example| rules::variant(example) == rules::variant(own));
     examples.map(adapt).find_map(|example| {
         let run = Run::whole(&example).ok()?;

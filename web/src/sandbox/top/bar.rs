@@ -110,7 +110,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, pop: &Option<Pop>) -> Htm
     };
     let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
     entries.sort_by_key(|entry| {
-        (is_specification(entry), all().iter().position(|first| first.chapter == entry.info.chapter))
+        (is_specification(entry), all().iter().position(|first| first.info.chapter == entry.info.chapter))
     });
     let mut choices: Vec<(AttrValue, AttrValue)> =
         entries.iter().map(|entry| (entry.name.into(), entry.title.into())).collect();

@@ -130,7 +130,7 @@ async fn lesson_run(name: &str) -> Option<Document> {
 
 async fn example_run(protocol: &str, title: &str) -> Option<Document> {
     chunk::fetch(&Scenario::new(protocol, 1)).await.ok()?;
-    let examples = (find(protocol)?.examples)();
+    let examples = (find(protocol)?.info.examples)();
     let (_, scenario) = examples.into_iter().find(|(name, _)| *name == title)?;
     Some(Document::from(scenario))
 }

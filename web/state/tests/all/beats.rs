@@ -87,7 +87,7 @@ fn back_undoes_next_and_no_beat_repeats() {
 
 #[test]
 fn figure_8_heals_in_one_beat() {
-    let examples = (protocol("raft").expect("raft is registered").examples)();
+    let examples = (protocol("raft").expect("raft is registered").info.examples)();
     let (_, scenario) =
         examples.into_iter().find(|(title, _)| title.starts_with("Figure 8")).expect("it exists");
     let sentences: Vec<String> = presses(story(scenario, 0)).iter().map(sentence).collect();

@@ -1,7 +1,6 @@
 use lightcone_avoiding::broadcast::Broadcast;
 use lightcone_avoiding::plumtree::Plumtree;
 use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;

@@ -1,6 +1,5 @@
 use lightcone_avoiding::swim::Swim;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;

@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 
+use lightcone_sim::Run;
 use lightcone_clocks::bank::Bank;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};

@@ -1,3 +1,4 @@
+use lightcone_sim::Run;
 use lightcone_clocks::berkeley::{Berkeley, fault_tolerant_average};
 use lightcone_clocks::cristian::{Cristian, Params, TIME_SERVER};
 use lightcone_sim::ids::{MsgId, NodeId};

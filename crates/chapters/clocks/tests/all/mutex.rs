@@ -1,3 +1,4 @@
+use lightcone_sim::Run;
 use lightcone_clocks::mutex::Mutex;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;

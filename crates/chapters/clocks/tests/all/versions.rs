@@ -1,3 +1,4 @@
+use lightcone_sim::Run;
 use lightcone_clocks::versions::Versions;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

@@ -1,9 +1,9 @@
 use std::collections::BTreeSet;
 
+use lightcone_sim::Run;
 use lightcone_consensus::paxos::Paxos;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;

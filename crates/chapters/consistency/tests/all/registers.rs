@@ -1,3 +1,4 @@
+use lightcone_sim::protocol::default_scenario;
 use lightcone_check::Model;
 use lightcone_consistency::abd::Abd;
 use lightcone_consistency::backup::Backup;

@@ -4,6 +4,7 @@
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
 use std::collections::BTreeMap;
 
+use lightcone_sim::Run;
 use lightcone_check::{Data, Model, runs};
 use lightcone_consistency::isolation::{Level, TxnStore};
 use lightcone_sim::ids::{EventId, NodeId};

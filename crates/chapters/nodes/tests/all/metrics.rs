@@ -1,6 +1,6 @@
+use lightcone_sim::protocol::default_scenario;
 use lightcone_nodes::metrics::Metrics;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
@@ -8,7 +8,7 @@ use lightcone_story::*;
 const CLIENT: NodeId = NodeId::client(0);
 
 fn counting(op: &str) -> Scenario {
-    let mut scenario = Metrics::scenario(None);
+    let mut scenario = default_scenario::<Metrics>(None);
     scenario.network.loss_ppm = 0;
     scenario.workload.ops.clear();
     scenario.push(Ns::ms(10), Action::Op { client: CLIENT, op: op.to_owned(), node: None });
@@ -84,7 +84,7 @@ fn the_pictures_show_the_queue_fill_and_the_counts_part() {
 
 #[test]
 fn the_story_names_the_first_missing_increment() {
-    let story = play::<Metrics>(Metrics::scenario(None));
+    let story = play::<Metrics>(default_scenario::<Metrics>(None));
     let headings = story.headings();
     assert!(
         headings.iter().any(|heading| heading.contains("collector counts 7: increment 7 is missing")),

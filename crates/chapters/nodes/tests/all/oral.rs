@@ -1,3 +1,4 @@
+use lightcone_sim::Run;
 use lightcone_nodes::oral::Oral;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

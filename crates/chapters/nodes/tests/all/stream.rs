@@ -1,3 +1,5 @@
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::Run;
 use lightcone_nodes::stream::Stream;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -8,7 +10,7 @@ use lightcone_story::*;
 const CLIENT: NodeId = NodeId::client(0);
 
 fn calm() -> Scenario {
-    let mut scenario = Stream::scenario(None);
+    let mut scenario = default_scenario::<Stream>(None);
     scenario.script.clear();
     scenario.network.loss_ppm = 0;
     scenario
@@ -77,7 +79,7 @@ fn a_lost_message_is_sent_again_and_those_behind_it_wait_for_it() {
 
 #[test]
 fn the_ends_learn_of_a_cut_only_by_their_own_time_outs() {
-    let story = play::<Stream>(Stream::scenario(None));
+    let story = play::<Stream>(default_scenario::<Stream>(None));
     // The partition starts at 770 ms, when both ends are waiting for an acknowledgement.
     let at = |ms, node| story.field(node, Ns::ms(ms), "connection").join("; ");
     for node in [A, CLIENT] {
@@ -89,7 +91,7 @@ fn the_ends_learn_of_a_cut_only_by_their_own_time_outs() {
 
 #[test]
 fn a_reconnect_that_sends_again_duplicates_across_connections() {
-    let story = play::<Stream>(with(Stream::scenario(None), "numbers", false));
+    let story = play::<Stream>(with(default_scenario::<Stream>(None), "numbers", false));
     assert_eq!(story.broken(), ["at most once"]);
     assert!(story.findings()[0].starts_with("A applied deposit 6 of c1 twice"), "{:?}", story.findings());
     assert_eq!(last(&story, A, "balance"), "210");
@@ -97,7 +99,7 @@ fn a_reconnect_that_sends_again_duplicates_across_connections() {
 
 #[test]
 fn numbers_on_top_repair_it() {
-    let story = play::<Stream>(Stream::scenario(None));
+    let story = play::<Stream>(default_scenario::<Stream>(None));
     assert_eq!(story.broken(), [""; 0]);
     assert!(story.noted(A, "only confirms it again"));
     assert_eq!(last(&story, A, "balance"), "200");
@@ -106,7 +108,7 @@ fn numbers_on_top_repair_it() {
 
 #[test]
 fn whoever_does_not_send_again_loses_and_cannot_tell_what() {
-    let story = play::<Stream>(with(with(Stream::scenario(None), "resend", false), "numbers", false));
+    let story = play::<Stream>(with(with(default_scenario::<Stream>(None), "resend", false), "numbers", false));
     assert_eq!(story.broken(), [""; 0]);
     let unanswered = story.answers().iter().filter(|answer| answer.is_none()).count();
     let balance: usize = last(&story, A, "balance").parse().expect("a number");
@@ -201,7 +203,7 @@ fn a_server_loses_only_the_deposits_that_it_stored() {
 
 #[test]
 fn the_story_shows_a_deposit_skipped_after_a_reconnect() {
-    let story = play::<Stream>(Stream::scenario(None));
+    let story = play::<Stream>(default_scenario::<Stream>(None));
     let headings = story.headings();
     for words in ["A applies deposit no. 6: the balance is 60", "A skips deposit no. 6"] {
         assert!(headings.iter().any(|heading| heading.contains(words)), "{words}: {headings:?}");

@@ -1,3 +1,4 @@
+use lightcone_sim::Run;
 use lightcone_nodes::transfer::Transfer;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;

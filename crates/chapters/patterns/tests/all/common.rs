@@ -1,6 +1,7 @@
 use std::collections::BTreeMap;
 
 use itertools::{Itertools, iproduct};
+use lightcone_sim::protocol::default_scenario;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};

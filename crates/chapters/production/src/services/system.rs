@@ -99,7 +99,7 @@ impl System {
             return Err(format!("the calls name {} flags; at most 32 are possible", flags.len()));
         }
         let roles =
-            (0..tiers.len()).map(|place| role(params, &tiers, place, &flags)).collect::<Result<_, _>>()?;
+            (0..tiers.len()).map(|place| role(&tiers, place, &flags)).collect::<Result<_, _>>()?;
         check_cycles(&tiers)?;
         Ok(System { roles, flags })
     }
@@ -188,7 +188,7 @@ fn find(tiers: &[Tier], field: &str, name: Option<&String>) -> Result<usize, Str
     })
 }
 
-fn role(params: &Params, tiers: &[Tier], place: usize, flags: &[String]) -> Result<Role, String> {
+fn role(tiers: &[Tier], place: usize, flags: &[String]) -> Result<Role, String> {
     let tier = &tiers[place];
     let at = |call: usize| match tier.name.as_str() {
         "" => "`clients`".to_owned(),

@@ -16,7 +16,7 @@ fn run(rate: u32, clients: Value, tiers: Value) -> Results {
 fn the_examples_stay_down_after_an_overload_unless_retries_have_a_budget() {
     for seed in 1..=5 {
         let successes = |example: usize| {
-            let mut scenario = Services::examples().remove(example).1;
+            let mut scenario = (Services::INFO.examples)().remove(example).1;
             scenario.seed = seed;
             measure(scenario).since(38).ended("ok")
         };

@@ -1,6 +1,7 @@
 //! Scenarios in which one message arrives late.
 
 use itertools::Itertools;
+use lightcone_sim::Protocol;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;

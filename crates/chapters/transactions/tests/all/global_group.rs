@@ -1,5 +1,4 @@
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::{answers, cut};

@@ -1,6 +1,6 @@
+use lightcone_sim::Run;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use lightcone_story::*;

@@ -1,11 +1,11 @@
 //! Short labels for operations, used on bars and in sentences.
 
-use lightcone_check::{History, Operation, Outcome};
+use lightcone_check::{History, Operation, OpStatus};
 use serde_json::Value;
 
 /// The call and its result: `read x → 5`, `cas x 1 2`, `r x 1, append y 2`.
 pub fn operation(operation: &Operation) -> String {
-    let is_ok = operation.outcome == Outcome::Ok;
+    let is_ok = operation.outcome == OpStatus::Ok;
     if operation.f == "txn" {
         let steps = if is_ok && !operation.told.is_null() { &operation.told } else { &operation.asked };
         return steps
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     fn done(f: &str, key: Option<&str>, asked: Value, told: Value) -> String {
-        let (f, key, outcome) = (f.into(), key.map(Into::into), Outcome::Ok);
+        let (f, key, outcome) = (f.into(), key.map(Into::into), OpStatus::Ok);
         let one = Operation { index: 0, process: 0, f, key, asked, told, outcome, began: 0, ended: Some(1) };
         let history = History { operations: vec![one], ..History::default() };
         operation(&history.operations[0])

@@ -42,7 +42,7 @@ pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
     if is_connected {
         let connected = connected();
         let known = |name: &str| name == TRANSPORT || usual.iter().any(|(known, _)| *known == name);
-        let own: Vec<_> = connected.params.iter().copied().filter(|(name, _)| !known(name)).collect();
+        let own: Vec<_> = connected.info.params.iter().copied().filter(|(name, _)| !known(name)).collect();
         rows.extend(params::params(form, connected, &own));
     }
     rows

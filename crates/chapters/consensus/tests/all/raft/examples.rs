@@ -1,8 +1,8 @@
 //! The default scenario, and a rule for all examples. Each example also has a text in `tests/texts/raft`.
 
+use lightcone_sim::Protocol;
 use lightcone_consensus::raft::Raft;
 use lightcone_kit::replicated::Index;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::time::Ns;
 
 use super::stage::*;
@@ -30,7 +30,7 @@ fn every_number_of_servers_elects_a_leader() {
 
 #[test]
 fn everything_a_person_did_in_an_example_had_its_effect() {
-    for (title, scenario) in Raft::examples() {
+    for (title, scenario) in (Raft::INFO.examples)() {
         let script = scenario.script.clone();
         let stage = play(scenario);
         for entry in script {

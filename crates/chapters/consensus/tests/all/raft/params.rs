@@ -1,3 +1,4 @@
+use lightcone_sim::Run;
 use lightcone_consensus::raft::Raft;
 use lightcone_sim::time::Ns;
 

@@ -6,6 +6,7 @@
 //! Here a run starts when that heartbeat arrives, so all election timers start at once. The paper gives no one-way
 //! latency. `WAY` is fitted to the published median for timeouts of 150 to 155 ms, and the other figures follow.
 
+use lightcone_sim::Run;
 use lightcone_consensus::raft::Raft;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario};

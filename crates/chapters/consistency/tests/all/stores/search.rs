@@ -1,6 +1,5 @@
 use lightcone_check::OpStatus;
 use lightcone_consistency::search::Search;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use lightcone_story::*;

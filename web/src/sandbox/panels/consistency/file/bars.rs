@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use lightcone_check::read::Fault;
-use lightcone_check::{Operation, Outcome};
+use lightcone_check::{Operation, OpStatus};
 use lightcone_diagram::calls::{Call, Calls, Fate, Part};
 use lightcone_diagram::witness::{CSS, Surface, reach, witness};
 use lightcone_diagram::{Flow, Layer as LayerData};
@@ -166,9 +166,9 @@ fn calls(observed: &SharedHistory, faults: &[Fault], order: &Order, room: (f64, 
         ended: one.ended.map(|ended| order.operation(ended)),
         words: labels::operation(one),
         fate: match one.outcome {
-            Outcome::Ok => Fate::Ok,
-            Outcome::Fail => Fate::Fail,
-            Outcome::Unknown => Fate::Open,
+            OpStatus::Ok => Fate::Ok,
+            OpStatus::Fail => Fate::Fail,
+            OpStatus::Unknown => Fate::Open,
         },
     };
     let mut lanes: Vec<String> = history.processes.iter().map(|name| labels::client(name)).collect();
