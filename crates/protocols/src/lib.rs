@@ -1,5 +1,5 @@
 //! The catalogue: re-exports all chapters, and looks up their protocols by name. Start with `all` and `find` in this
-//! file. `chunk.rs` loads protocols on demand in the browser.
+//! file. `chunk.rs` loads protocols on demand in the browser. [`exploration`] builds searches of them.
 //!
 //! Each chapter is a crate in `crates/chapters`. A protocol is a module there, and a line in that crate's list.
 
@@ -10,6 +10,7 @@ use lightcone_kit::model::Model;
 use lightcone_sim::registry::ProtocolEntry;
 
 pub mod chunk;
+pub mod exploration;
 mod warnings;
 
 pub use lightcone_avoiding as avoiding_consensus;
@@ -51,7 +52,7 @@ pub fn listed() -> Vec<ChapterEntry> {
 }
 
 /// The explorer's models (small configurations of a protocol) from all chapters.
-pub fn models() -> Vec<Model> {
+fn models() -> Vec<Model> {
     of_all_chapters!(models)
 }
 

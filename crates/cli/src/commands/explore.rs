@@ -7,7 +7,7 @@ mod progress;
 use std::io::{self, Write};
 
 use lightcone_explore::{Limits, Order, Progress as Next, Strategy};
-use lightcone_models::{Query, Question, all, ask_program, find};
+use lightcone_protocols::exploration::{Query, Question, all, ask_program, find};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::program;
 use lightcone_sim::promise::Guarantee;
@@ -211,7 +211,7 @@ fn list(out: &mut dyn Write) -> Result<Code, Failure> {
         }
     }
     writeln!(out, "\nEvery model also has these settings:")?;
-    for (name, meaning, usual) in lightcone_models::FAULTS {
+    for (name, meaning, usual) in lightcone_protocols::exploration::FAULTS {
         writeln!(out, "    {:<14}  {meaning}", format!("{name}={usual}"))?;
     }
     Ok(Code::Fine)

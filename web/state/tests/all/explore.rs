@@ -1,7 +1,7 @@
 //! "Can this ever happen?", asked with the form of the panel *Explore*.
 
 use lightcone_explore::Network;
-use lightcone_models::askable_in;
+use lightcone_protocols::exploration::askable_in;
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_web_state::doc::DocumentAction;
 use lightcone_web_state::panels::explore::form::{Form, NUMBERS, Origin, SHOWN};

@@ -5,7 +5,7 @@ use std::io::Write;
 use lightcone_explore::{Counterexample, Growth, Report};
 use lightcone_formats::checksum::Seal;
 use lightcone_formats::link::{self, Document};
-use lightcone_models::Query;
+use lightcone_protocols::exploration::Query;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value, json};

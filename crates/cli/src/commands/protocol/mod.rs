@@ -12,7 +12,7 @@ use crate::Streams;
 use crate::args::ProtocolCommand;
 use crate::failure::{Code, Failure};
 
-/// The starting point for a new protocol. A test in `lightcone-models` compiles and explores it unchanged.
+/// The starting point for a new protocol. A test in `lightcone-protocols` compiles and explores it unchanged.
 const TEMPLATE: &str = include_str!("template.rs");
 /// The placeholder names in the template.
 const PLACEHOLDER_NAMES: Names<&str> =

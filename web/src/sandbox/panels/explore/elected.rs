@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Limits, supports};
-use lightcone_models::{ask_election, election_question, refusers};
+use lightcone_protocols::exploration::{ask_election, election_question, refusers};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;

@@ -1,7 +1,7 @@
 //! The fields of the exploration form.
 
 use lightcone_explore::Network;
-use lightcone_models::{Capabilities, few};
+use lightcone_protocols::exploration::{Capabilities, few};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::given::Given;
 use lightcone_sim::order::Key;

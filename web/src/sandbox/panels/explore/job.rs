@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_explore::{Progress, Report};
-use lightcone_models::{Query, RunQuestion};
+use lightcone_protocols::exploration::{Query, RunQuestion};
 use lightcone_sim::scenario::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;

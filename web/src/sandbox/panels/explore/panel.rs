@@ -1,6 +1,6 @@
 //! The Explore panel: its form, start button and result.
 
-use lightcone_models::askable_in;
+use lightcone_protocols::exploration::askable_in;
 use yew::prelude::*;
 
 use crate::base::hooks::reveal::use_reveal_panel;

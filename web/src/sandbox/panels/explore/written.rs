@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Budgets, Limits, Network, Strategy, Watched};
-use lightcone_models::{RunQuestion, ask_written};
+use lightcone_protocols::exploration::{RunQuestion, ask_written};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

@@ -1,7 +1,7 @@
 //! The state that is being edited, and its run at time 0.
 
 use lightcone_formats::link::quiet;
-use lightcone_models::PREPARED_STATES;
+use lightcone_protocols::exploration::PREPARED_STATES;
 use lightcone_sim::given::Given;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};

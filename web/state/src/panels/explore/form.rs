@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Budgets, Limits, Network, ROLE, Shown, Strategy, Watched, supports};
-use lightcone_models::{Capabilities, Query, RunQuestion, ask, ask_synchronous, assumes_synchrony, few};
+use lightcone_protocols::exploration::{Capabilities, Query, RunQuestion, ask, ask_synchronous, assumes_synchrony, few};
 use lightcone_sim::given::Given;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;

@@ -1,7 +1,7 @@
 //! The result of an exploration.
 
 use lightcone_explore::{ASKED_FOR, Counterexample, Growth, Progress, Report};
-use lightcone_models::{Query, RunQuestion};
+use lightcone_protocols::exploration::{Query, RunQuestion};
 use lightcone_sim::given::Given;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;

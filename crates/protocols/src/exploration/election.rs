@@ -1,14 +1,14 @@
 //! "Who can be elected?": searches the elections that one Raft server can call from a scenario's first state.
 
 use lightcone_explore::{AnyModel, Budgets, Limits, Narrowed, Network, ROLE, Runs, Shown, Strategy, Watched};
-use lightcone_protocols::consensus::raft::{Msg, Raft, Timer};
+use crate::consensus::raft::{Msg, Raft, Timer};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::registry::{self, TRANSPORT};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::validate;
 
-use crate::from_run::setup;
-use crate::{Query, RunQuestion};
+use crate::exploration::from_run::setup;
+use crate::exploration::{Query, RunQuestion};
 
 /// Delivers only election messages, so that the logs stay as given. If appends arrived too, any server could catch up
 /// and then win.

@@ -4,7 +4,7 @@
 //! source. Systems of more than a million states are left to the benchmark.
 
 use lightcone_explore::{Network, Progress, Report};
-use lightcone_models::{Question, find};
+use lightcone_protocols::exploration::{Question, find};
 
 fn explored(model: &str, set: &[(&str, u64)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();

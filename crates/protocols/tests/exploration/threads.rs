@@ -1,5 +1,5 @@
 use lightcone_explore::{Limits, Progress, Report, Strategy};
-use lightcone_models::{Query, Question, find};
+use lightcone_protocols::exploration::{Query, Question, find};
 
 /// The model's name, its settings, the single property to check (if any), and the limits.
 type System = (&'static str, &'static [(&'static str, u64)], Option<&'static str>, Limits);

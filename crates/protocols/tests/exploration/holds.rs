@@ -1,7 +1,7 @@
 //! Checks that correct protocols hold within given bounds, and that the same bounds expose their faulty variants.
 
 use lightcone_explore::{Limits, Network, Progress, Report};
-use lightcone_models::{Question, find};
+use lightcone_protocols::exploration::{Question, find};
 
 type Set<'a> = &'a [(&'a str, u64)];
 

@@ -3,7 +3,7 @@
 use lightcone_sim::Protocol;
 use lightcone_sim::Run;
 use lightcone_explore::{Counterexample, Network, Progress};
-use lightcone_models::{Query, Question, find};
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;

@@ -5,7 +5,7 @@
 use lightcone_sim::Protocol;
 use lightcone_sim::Run;
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
-use lightcone_models::{Query, Question, find};
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::reference::paxos_tla::PaxosTla;

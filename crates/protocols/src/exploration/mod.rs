@@ -22,12 +22,12 @@ pub use self::written::ask_written;
 
 /// Returns all models, in display order.
 pub fn all() -> &'static [Model] {
-    static ALL: LazyLock<Vec<Model>> = LazyLock::new(lightcone_protocols::models);
+    static ALL: LazyLock<Vec<Model>> = LazyLock::new(crate::models);
     &ALL
 }
 
 /// The model of the protocol with this name, in any of its spellings.
 pub fn find(name: &str) -> Option<&'static Model> {
-    let name = lightcone_protocols::one_name(name);
+    let name = crate::one_name(name);
     all().iter().find(|model| model.name == name)
 }

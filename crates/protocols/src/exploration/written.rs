@@ -2,7 +2,7 @@
 
 use lightcone_explore::Limits;
 
-use crate::{Query, Question, all, find};
+use crate::exploration::{Query, Question, all, find};
 
 /// Builds a search from arguments such as `raft --set amnesias=1`, or returns a one-sentence error. Supports only
 /// `--set` and `--network`, the options that labs use.

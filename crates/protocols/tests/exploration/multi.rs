@@ -1,5 +1,5 @@
 use lightcone_explore::{Network, Progress, Report};
-use lightcone_models::{Question, find};
+use lightcone_protocols::exploration::{Question, find};
 
 fn in_order(model: &str, set: &[(&str, u64)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();

@@ -2,7 +2,7 @@
 
 use lightcone_sim::Run;
 use lightcone_explore::{Counterexample, Limits, Network, Progress};
-use lightcone_models::{Query, Question, find};
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::raft::Raft;
 
 fn ask(set: &[(&str, u64)]) -> Query {

@@ -2,7 +2,7 @@
 
 use lightcone_explore::{Limits, Progress};
 use lightcone_labs::catalog;
-use lightcone_models::ask_written;
+use lightcone_protocols::exploration::ask_written;
 
 fn quoted() -> Vec<(String, String)> {
     let commands = |text: &str| -> Vec<String> {

@@ -3,7 +3,7 @@
 use lightcone_sim::Protocol;
 use lightcone_sim::Run;
 use lightcone_explore::{Intervention, Limits, Network, Progress};
-use lightcone_models::{Query, Question, find};
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::scenario::Action;

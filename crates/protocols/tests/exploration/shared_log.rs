@@ -1,7 +1,7 @@
 //! Explores Viewstamped Replication and Zab with a client that writes once. Links are FIFO, as Zab requires.
 
 use lightcone_explore::{Network, Progress, Report};
-use lightcone_models::{Question, find};
+use lightcone_protocols::exploration::{Question, find};
 
 fn report(model: &str, set: &[(&str, &str)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();

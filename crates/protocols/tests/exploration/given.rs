@@ -1,7 +1,7 @@
 //! Searches from the prepared states.
 
 use lightcone_explore::{Budgets, Limits, Progress, ROLE, Shown, Watched};
-use lightcone_models::{PREPARED_STATES, Query, RunQuestion, ask, ask_election, election_question, refusers};
+use lightcone_protocols::exploration::{PREPARED_STATES, Query, RunQuestion, ask, ask_election, election_question, refusers};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;
 

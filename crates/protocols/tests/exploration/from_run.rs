@@ -1,7 +1,7 @@
 use lightcone_explore::{
     ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Start, Strategy, Watched,
 };
-use lightcone_models::{Query, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
+use lightcone_protocols::exploration::{Query, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::{find};
 use lightcone_sim::ids::NodeId;

@@ -3,7 +3,7 @@
 use lightcone_sim::Protocol;
 use lightcone_explore::{Counterexample, Network, Progress, Report};
 use lightcone_labs::Lab;
-use lightcone_models::{Query, Question, find};
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::bully::Bully;
 use lightcone_protocols::consensus::vote::Vote;
 use lightcone_protocols::consistency::isolation::TxnStore;

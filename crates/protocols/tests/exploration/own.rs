@@ -1,7 +1,7 @@
 //! Checks that each model with a `broken_by` list holds by default, and fails under the listed settings.
 
 use lightcone_explore::{Progress, Report};
-use lightcone_models::{Model, Question, all};
+use lightcone_protocols::exploration::{Model, Question, all};
 
 /// The template that `lightcone protocol new` generates, including its tests.
 #[path = "../../../cli/src/commands/protocol/template.rs"]
@@ -36,6 +36,6 @@ fn slow_each_holds_and_each_of_its_flaws_is_found() {
 
 #[test]
 fn a_single_bully_is_elected() {
-    let alone = report(lightcone_models::find("bully").unwrap(), &[("nodes", 1)]);
+    let alone = report(lightcone_protocols::exploration::find("bully").unwrap(), &[("nodes", 1)]);
     assert!(alone.finished && alone.never().next().is_none(), "{alone:?}");
 }
