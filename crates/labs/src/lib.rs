@@ -11,6 +11,7 @@
 //! - [`Scenes`] gives a step's picture at each beat: its run, its moment and its focus.
 //! - [`Judge`] evaluates a [`Predicate`] on a run.
 //! - [`lessons`](fn@lessons) are ready-made runs with presenter notes.
+//! - [`search`] finds labs, demos and protocols.
 //! - [`glossary`](fn@glossary) defines the field's terms. [`explained`] lists those that a step introduces.
 
 mod answers;
@@ -63,7 +64,7 @@ mod read;
 mod runs;
 mod scenario;
 mod scene;
-mod search;
+pub mod search;
 mod sequel;
 mod shuffle;
 mod single_faults;
@@ -105,7 +106,6 @@ pub use quantity::Quantity;
 pub use read::read;
 pub use scenario::changed_scenario;
 pub use scene::{Room, Scene, Scenes};
-pub use search::has_all_words;
 pub use summary::{Outline, Summary};
 pub use table::{Case, Cell, CellQuery, Row, Table};
 pub use tools::Tool;

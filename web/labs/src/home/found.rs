@@ -1,6 +1,6 @@
 //! The search results on the list of labs. This code is a lazily loaded chunk.
 
-use lightcone_search::{Hit, Target};
+use lightcone_labs::search::{Hit, Target};
 use lightcone_web::base::lazy;
 use lightcone_web::sandbox::topics::index::use_index;
 use lightcone_web::sandbox::topics::row::{practice_rows, use_opener};

@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use lightcone_protocols::{all, find};
-use lightcone_search::{Hit, Index, Target};
+use lightcone_labs::search::{Hit, Index, Target};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 
 use std::io;
 
-use lightcone_search::{Index, Target};
+use lightcone_labs::search::{Index, Target};
 
 fn main() -> io::Result<()> {
     let index = Index::new(lightcone_protocols::all(), lightcone_labs::find);

@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use lightcone_labs::{SHORT_COURSE, course, lessons};
+use crate::{SHORT_COURSE, course, lessons};
 use lightcone_sim::registry::ProtocolEntry;
 
-use crate::documents::{Document, Field, Sentence};
-use crate::query::{Clue, Query, QueryReader, contains};
-use crate::words::{Term, Vocabulary};
-use crate::{Hit, Target};
+use crate::search::documents::{Document, Field, Sentence};
+use crate::search::query::{Clue, Query, QueryReader, contains};
+use crate::search::words::{Term, Vocabulary};
+use crate::search::{Hit, Target};
 
 /// BM25's saturation. It is above the usual 1.2, because a match in a title counts as several.
 const K1: f32 = 4.0;

@@ -1,6 +1,6 @@
 //! Reads a question as weighted clues: its words, its pairs of words, and their synonyms.
 
-use crate::words::{self, Term, Vocabulary};
+use crate::search::words::{self, Term, Vocabulary};
 
 /// Common words that say little about a question's subject. They get a low weight, except in a pair that has synonyms,
 /// such as "happens before".

@@ -1,10 +1,10 @@
 //! Collects the searched texts, sentence by sentence.
 
-use lightcone_labs::{DIRECTION_TAGS, Lesson, Summary};
+use crate::{DIRECTION_TAGS, Lesson, Summary};
 use lightcone_sim::registry::ProtocolEntry;
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
-use crate::Target;
+use crate::search::Target;
 
 /// One line for each example scenario: its protocol, its title, and a description to search. They are listed in a file,
 /// because reading them from the protocols would make the page download every protocol's code.
@@ -78,10 +78,10 @@ impl Document {
         document.add(Field::Keyword, None, protocol.name);
         document.add(Field::Prose, None, protocol.summary);
 
-        for lab in lightcone_labs::course().iter().filter(|lab| lab.protocol == protocol.name) {
+        for lab in crate::course().iter().filter(|lab| lab.protocol == protocol.name) {
             document.add(Field::Background, None, &lab.keywords.join(", "));
         }
-        for lesson in lightcone_labs::lessons().iter().filter(|lesson| lesson.protocol() == protocol.name) {
+        for lesson in crate::lessons().iter().filter(|lesson| lesson.protocol() == protocol.name) {
             document.add(Field::Background, None, &lesson.keywords.join(", "));
         }
         document

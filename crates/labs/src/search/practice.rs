@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
-use lightcone_labs::{Practice, labs_practising};
+use crate::{Practice, labs_practising};
 
-use crate::words::{Term, Vocabulary, split};
+use crate::search::words::{Term, Vocabulary, split};
 
 /// Words that ask for practice. They are not stemmed, because "practical" has the stem of "practice".
 const TRIGGERS: &str = "practice practise practising practicing exam exams midterm quiz quizzes drill drills exercise exercises revise";

@@ -1,4 +1,4 @@
-//! A plain filter for the manual and the glossary. `lightcone-search` ranks labs, lessons and protocols.
+//! A plain filter for the manual and the glossary.
 
 /// Whether each word occurs in one of the texts. Case, hyphens and the spelling of -ise or -ize do not matter.
 pub fn has_all_words<'a>(words: &str, texts: impl IntoIterator<Item = &'a str>) -> bool {

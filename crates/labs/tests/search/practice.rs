@@ -1,5 +1,5 @@
 use lightcone_labs::Practice;
-use lightcone_search::practice_topics;
+use lightcone_labs::search::practice_topics;
 
 #[test]
 fn words_for_practice_find_its_page_and_no_topic() {

@@ -1,13 +1,13 @@
 use std::{env, fs};
 
 use lightcone_protocols::all;
-use lightcone_search::Target;
+use lightcone_labs::search::Target;
 
 use crate::INDEX;
 
 #[test]
 fn the_list_of_scenarios_is_current() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/scenarios.tsv");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/search/scenarios.tsv");
     let before = fs::read_to_string(path).unwrap();
     let mut list = String::new();
     for protocol in all() {

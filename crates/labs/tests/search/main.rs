@@ -6,7 +6,7 @@ mod runs;
 use std::sync::LazyLock;
 
 use lightcone_protocols::all;
-use lightcone_search::{Index, Target};
+use lightcone_labs::search::{Index, Target};
 
 static INDEX: LazyLock<Index> = LazyLock::new(|| Index::new(all(), lightcone_labs::find));
 

@@ -4,14 +4,16 @@
 //! help of `synonyms.txt`. [`Index`] ranks. [`practice_topics`] answers a question that asks for practice.
 
 mod documents;
+mod filter;
 mod index;
 mod practice;
 mod query;
 mod words;
 
-use lightcone_labs::{Lesson, Summary};
+use crate::{Lesson, Summary};
 use lightcone_sim::registry::ProtocolEntry;
 
+pub use filter::has_all_words;
 pub use index::Index;
 pub use practice::practice_topics;
 
