@@ -3,7 +3,7 @@
 use std::fmt;
 
 use ecow::EcoString;
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::Ns;

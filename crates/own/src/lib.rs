@@ -31,7 +31,7 @@ pub use self::protocol::Own;
 pub use self::search::{assumptions, capabilities};
 pub use self::watch::is_property_error;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_own: Own => explored,
 }
 

@@ -2,7 +2,7 @@
 
 use ecow::EcoString;
 use lightcone_explore::{AnyModel, Narrowed, Runs};
-use lightcone_kit::model::{Model, ScenarioSearch, Searched};
+use lightcone_building_blocks::model::{Model, ScenarioSearch, Searched};
 use lightcone_sim::explored::{Broken, Contents, Explored, LINEARIZABLE, Milestone, Object, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;

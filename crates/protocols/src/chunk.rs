@@ -5,8 +5,8 @@
 
 use std::sync::{LazyLock, OnceLock};
 
-use lightcone_kit::chapter::ChapterEntry;
-pub use lightcone_kit::chapter::{Fetching, NotFetched};
+use lightcone_building_blocks::chapter::ChapterEntry;
+pub use lightcone_building_blocks::chapter::{Fetching, NotFetched};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::recorded;
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
@@ -72,7 +72,7 @@ pub(crate) fn first_view(line: ChapterEntry) -> ProtocolEntry {
         fn whole() -> &'static ProtocolEntry {
             fetched(Raft::NAME).unwrap_or(MISSING)
         }
-        return lightcone_kit::or_connected!(
+        return lightcone_building_blocks::or_connected!(
             ProtocolEntry {
                 resume: |run, scenario| (whole().resume)(run, scenario),
                 ..ProtocolEntry::of::<Raft>()

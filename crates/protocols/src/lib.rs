@@ -5,8 +5,8 @@
 
 use std::sync::LazyLock;
 
-use lightcone_kit::chapter::ChapterEntry;
-use lightcone_kit::model::Model;
+use lightcone_building_blocks::chapter::ChapterEntry;
+use lightcone_building_blocks::model::Model;
 use lightcone_sim::registry::ProtocolEntry;
 
 pub mod chunk;
@@ -17,7 +17,7 @@ pub use lightcone_avoiding as avoiding_consensus;
 pub use lightcone_clocks as clocks;
 pub use lightcone_consensus as consensus;
 pub use lightcone_consistency as consistency;
-pub use lightcone_kit as kit;
+pub use lightcone_building_blocks as building_blocks;
 pub use lightcone_nodes as nodes;
 pub use lightcone_own as own;
 pub use lightcone_patterns as patterns;

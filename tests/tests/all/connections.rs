@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::find;
-use lightcone_protocols::kit::connection::Pair;
+use lightcone_protocols::building_blocks::connection::Pair;
 use lightcone_protocols::nodes::stream::Stream;
 use lightcone_sim::Cursor;
 use lightcone_sim::ids::NodeId;

@@ -4,7 +4,7 @@
 use lightcone_protocols::avoiding_consensus::gossip::Gossip;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::find;
-use lightcone_protocols::kit::connection::Connected;
+use lightcone_protocols::building_blocks::connection::Connected;
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;

@@ -12,10 +12,10 @@ pub mod ramp;
 pub mod received;
 pub mod swim;
 
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_gossip: gossip::Gossip,
     run_broadcast: broadcast::Broadcast => explored,
     run_epidemic: epidemic::Epidemic => explored,

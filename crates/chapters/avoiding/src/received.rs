@@ -4,8 +4,8 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::digest::digest;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::digest::digest;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::explored::{Milestone, World};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

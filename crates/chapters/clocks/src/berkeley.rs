@@ -7,9 +7,9 @@
 //! always A.
 
 use itertools::Itertools;
-use lightcone_kit::params;
-use lightcone_kit::readings::{ms, signed};
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::readings::{ms, signed};
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};

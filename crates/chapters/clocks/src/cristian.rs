@@ -7,8 +7,8 @@
 //! The node sets its clock to the midpoint, so the error is at most half the interval: D − `min` without drift. The
 //! actual error depends on how asymmetric the delays are. After a round trip that is too long, the node retries.
 
-use lightcone_kit::params;
-use lightcone_kit::readings::{ms, signed};
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::readings::{ms, signed};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};

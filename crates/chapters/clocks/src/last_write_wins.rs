@@ -6,9 +6,9 @@
 //! earlier write win over a later one (Kingsbury, *The trouble with timestamps*, 2013).
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::readings::{RealTime, ms};
-use lightcone_kit::{operations, params};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::readings::{RealTime, ms};
+use lightcone_building_blocks::{operations, params};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};

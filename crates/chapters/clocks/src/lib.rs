@@ -16,7 +16,7 @@ pub mod versions;
 /// A setting for `Info::opens_with`, where durations are the lesson.
 const TRUE_TIME_AXIS: &str = r#"view.scale="true""#;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_versions: versions::Versions,
     run_itc: itc::Itc,
     run_mutex: mutex::Mutex,

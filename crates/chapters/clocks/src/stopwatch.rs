@@ -7,9 +7,9 @@
 //! The monotonic clock is never set. However, it stops while its machine is suspended, and `core_lag` makes it step
 //! back, as faulty hardware can.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::params;
-use lightcone_kit::readings::ms;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::readings::ms;
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

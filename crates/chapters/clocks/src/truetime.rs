@@ -13,11 +13,11 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::readings::{RealTime, ms};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::readings::{RealTime, ms};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture, Standing};

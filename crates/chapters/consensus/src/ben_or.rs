@@ -17,9 +17,9 @@
 use std::cmp::Ordering;
 
 use itertools::Itertools;
-use lightcone_kit::model::{Context, Model, Query, Searched};
-use lightcone_kit::params;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World, monitors};
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, Nodes};

@@ -1,7 +1,7 @@
 //! Pictures shared by several protocols of this chapter.
 
-use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::{Index, Machine};
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::replicated::{Index, Machine};
 use lightcone_sim::pictures::{Item, Picture};
 
 pub(crate) const ITEMS_SHOWN: usize = 20;

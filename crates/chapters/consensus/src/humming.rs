@@ -27,10 +27,10 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
-use lightcone_kit::params;
-use lightcone_kit::quorum::majority;
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

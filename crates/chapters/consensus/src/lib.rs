@@ -22,7 +22,7 @@ pub mod vr;
 pub mod zab;
 
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     link_raft + connections: raft::Raft => explored, // Raft is in the main module; its chunk holds the rest.
     run_paxos + connections: paxos::Paxos => explored,
     run_multi_paxos: multi::Multi => explored,

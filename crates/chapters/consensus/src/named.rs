@@ -1,6 +1,6 @@
 //! Names commands in the few words that fit a story's heading.
 
-use lightcone_kit::replicated::{Command, Op, command_text};
+use lightcone_building_blocks::replicated::{Command, Op, command_text};
 use lightcone_sim::protocol::call_words;
 
 use crate::raft::Raft;

@@ -12,7 +12,7 @@ pub mod session;
 pub mod single;
 
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_single: single::Single,
     run_backup: backup::Backup,
     run_abd: abd::Abd,

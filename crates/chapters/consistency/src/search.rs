@@ -12,9 +12,9 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::params;
-use lightcone_kit::words;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words;
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};

@@ -8,10 +8,10 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
-use lightcone_kit::tree::TreeSet;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
+use lightcone_building_blocks::tree::TreeSet;
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

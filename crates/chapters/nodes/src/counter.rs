@@ -12,9 +12,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::tree::TreeSet;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::tree::TreeSet;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};

@@ -5,8 +5,8 @@
 //! With at most f crashes, some round has no crash, and after that round all processes have the same minimum. This
 //! assumes that every message arrives within its round. Each process ends a round by its own clock.
 
-use lightcone_kit::params;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture, Standing};

@@ -11,7 +11,7 @@ pub mod stream;
 pub mod transfer;
 pub mod two_generals;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_generals + connections: two_generals::TwoGenerals => explored,
     run_ping + connections: ping::Ping,
     run_floodmin: floodmin::FloodMin,

@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::connection::{Connected, OrDatagrams};
-use lightcone_kit::hunted;
-use lightcone_kit::switch::Switched;
+use lightcone_building_blocks::connection::{Connected, OrDatagrams};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::switch::Switched;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};

@@ -14,8 +14,8 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::params;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_kit::params;
-use lightcone_kit::tree::{TreeMap, TreeSet};
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::tree::{TreeMap, TreeSet};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};

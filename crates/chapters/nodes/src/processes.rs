@@ -15,9 +15,9 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};

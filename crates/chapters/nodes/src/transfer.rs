@@ -19,8 +19,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::params;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::params;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};

@@ -12,8 +12,8 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::model::{Context, Model, Query, Searched};
-use lightcone_kit::params;
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::params;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

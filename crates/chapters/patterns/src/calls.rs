@@ -8,7 +8,7 @@ use std::hash::Hash;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::tree::TreeSet;
+use lightcone_building_blocks::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::time::Ns;

@@ -5,8 +5,8 @@
 //! must reject an older plan at the moment of the write. In the broken variant, only the enactor checks, and only when
 //! it polls.
 
-use lightcone_kit::waits;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::waits;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -13,7 +13,7 @@ pub mod recovery;
 pub mod restore;
 pub mod sharding;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_recovery: recovery::Recovery => explored,
     run_reconcile: reconcile::Reconcile => explored,
     run_enactors: enactors::Enactors => explored,

@@ -40,7 +40,7 @@ pub fn servers(nodes: Nodes, limits: RangeInclusive<u32>, roles: &str) -> Result
 /// Validates durations for which 0 means disabled.
 pub fn optional_waits(waits: &[(&str, Ns)]) -> Result<(), String> {
     let mut set = waits.iter().filter(|(_, wait)| *wait > Ns::ZERO);
-    set.try_for_each(|wait| lightcone_kit::waits::check(&[*wait]))
+    set.try_for_each(|wait| lightcone_building_blocks::waits::check(&[*wait]))
 }
 
 pub fn choice<T: Copy>(set: &dyn Fn(&str) -> u64, name: &str, choices: &[T]) -> Result<T, String> {

@@ -11,8 +11,8 @@
 
 use std::collections::VecDeque;
 
-use lightcone_kit::params;
-use lightcone_kit::waits;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::waits;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

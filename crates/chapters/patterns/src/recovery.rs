@@ -10,9 +10,9 @@
 use std::collections::VecDeque;
 
 use itertools::Itertools;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::JoinOr;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::JoinOr;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

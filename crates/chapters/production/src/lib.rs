@@ -3,7 +3,7 @@
 
 pub mod services;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_services: services::Services,
 }
 

@@ -5,7 +5,7 @@
 //! The initiators are random, and the explorer tries every choice.
 
 use lightcone_explore::Network;
-use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 use lightcone_explore::Network;
-use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Broken, Explored, Names, World, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -6,9 +6,9 @@
 
 use itertools::Itertools;
 use lightcone_explore::Network;
-use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
-use lightcone_kit::params;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched};
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

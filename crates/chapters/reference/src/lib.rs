@@ -15,7 +15,7 @@ pub mod tcommit;
 pub mod two_phase;
 
 use itertools::Itertools;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -24,7 +24,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_tcommit: tcommit::TCommit => explored,
     run_two_phase: two_phase::TwoPhase => explored,
     run_paxos_commit: paxos_commit::PaxosCommit => explored,

@@ -6,10 +6,10 @@
 
 use itertools::Itertools;
 use lightcone_explore::Network;
-use lightcone_kit::hunted;
-use lightcone_kit::model::{Context, Model, Query, Searched};
-use lightcone_kit::params;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::explored::{Broken, Explored, Names, World};
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};

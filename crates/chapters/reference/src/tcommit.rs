@@ -7,7 +7,7 @@
 
 use itertools::Itertools;
 use lightcone_explore::Network;
-use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes, TimerId};
 use lightcone_sim::monitor::Monitor;

@@ -5,8 +5,8 @@
 
 use itertools::Itertools;
 use lightcone_explore::Network;
-use lightcone_kit::hunted;
-use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -14,7 +14,7 @@ pub mod tally;
 pub mod tso;
 pub mod windows;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_mesi: mesi::Mesi => explored,
     run_tso: tso::Tso => explored,
     run_locks: locks::Locks => explored,

@@ -6,7 +6,7 @@
 use std::fmt;
 
 use ecow::EcoString;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::pictures::{Form, Picture};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

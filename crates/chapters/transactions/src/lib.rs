@@ -22,7 +22,7 @@ mod phases;
 mod pictures;
 mod snapshots;
 
-lightcone_kit::chapter! {
+lightcone_building_blocks::chapter! {
     run_2pc + connections: two_phase_commit::TwoPhaseCommit => explored,
     run_3pc: three_phase_commit::ThreePhaseCommit => explored,
     run_single_writer: single_writer::SingleWriter => explored,

@@ -2,9 +2,9 @@
 
 use std::fmt::Display;
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Key, Value};
-use lightcone_kit::txn::outcome::shown;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Key, Value};
+use lightcone_building_blocks::txn::outcome::shown;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 
 pub(crate) fn committed(key: &Key, value: impl Display) -> Item {

@@ -2,10 +2,10 @@
 //!
 //! This module sends no messages. `Program::next` returns the next action, and the calling protocol performs it.
 
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::language::{Op, ReadMode};
-use lightcone_kit::txn::outcome::{Request, Ret, TxnOutcome};
-use lightcone_kit::txn::progress::{self, Progress};
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::language::{Op, ReadMode};
+use lightcone_building_blocks::txn::outcome::{Request, Ret, TxnOutcome};
+use lightcone_building_blocks::txn::progress::{self, Progress};
 use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;

@@ -3,10 +3,10 @@
 //! A protocol implements [`Runs`] to define how to read, commit and abort. This module queues transactions, runs their
 //! steps, retries requests and replies to the caller.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::txn::items::{Items, Seen};
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{AbortReason, Ret, TxnOutcome, shown};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::txn::items::{Items, Seen};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Ret, TxnOutcome, shown};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Protocol, Status, View, Weight};
 use lightcone_sim::sorted::Map;

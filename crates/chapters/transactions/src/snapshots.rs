@@ -2,10 +2,10 @@
 
 use std::hash::{Hash, Hasher};
 
-use lightcone_kit::list::List;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::outcome::shown;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::outcome::shown;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::Report;
 

@@ -1,7 +1,7 @@
 //! Multi-version storage, keyed by item and commit timestamp.
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_sim::explored::World;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

@@ -4,9 +4,9 @@ use itertools::Itertools;
 use lightcone_consensus::paxos::messages::{Msg, Proposal, Timer};
 use lightcone_consensus::paxos::proposer::{Phase, Proposer};
 use lightcone_consensus::paxos::{Paxos, State};
-use lightcone_kit::quorum::majority;
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::run::Run;
 

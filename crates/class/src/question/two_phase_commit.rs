@@ -1,7 +1,7 @@
 //! The rows and parts of two-phase commit. They show only the latest transaction.
 
 use itertools::Itertools;
-use lightcone_kit::commit::{Decision, Vote};
+use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::LogItem;
 use lightcone_sim::run::Run;

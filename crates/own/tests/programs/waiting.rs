@@ -1,7 +1,7 @@
 //! Handlers that wait: for timers, for requests and for each other.
 
 use lightcone_explore::{Budgets, Network, Progress, Watched};
-use lightcone_kit::model::{Exploring, Searched, Setup};
+use lightcone_building_blocks::model::{Exploring, Searched, Setup};
 use lightcone_own::Own;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;

@@ -1,7 +1,7 @@
 //! Builds a search from a scenario, starting at boot or at a point in its run.
 
 use lightcone_explore::{AnyStart, Budgets, Limits, Network, Strategy, Watched};
-use lightcone_kit::model::{ScenarioSearch, Setup};
+use lightcone_building_blocks::model::{ScenarioSearch, Setup};
 use lightcone_sim::chance::Chance;
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::given::Given;

@@ -11,7 +11,7 @@ mod written;
 
 use std::sync::LazyLock;
 
-pub use lightcone_kit::model::{Exploring, FAULTS, Model, Query, Question, Setting, Settings};
+pub use lightcone_building_blocks::model::{Exploring, FAULTS, Model, Query, Question, Setting, Settings};
 
 pub use self::election::{ask_election, election_question, refusers};
 pub use self::from_run::{

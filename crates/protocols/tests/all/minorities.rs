@@ -3,9 +3,9 @@
 
 use lightcone_consensus::raft::{self, Raft};
 use lightcone_hunt::count_faults;
-use lightcone_kit::client::{Call, Calls, Rotation};
-use lightcone_kit::hunted::STORE;
-use lightcone_kit::replicated::{Op, Ret};
+use lightcone_building_blocks::client::{Call, Calls, Rotation};
+use lightcone_building_blocks::hunted::STORE;
+use lightcone_building_blocks::replicated::{Op, Ret};
 use lightcone_protocols::find;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::promise::{Guarantee, Hazards, Promises};

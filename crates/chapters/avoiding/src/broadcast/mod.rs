@@ -8,8 +8,8 @@
 mod explored;
 
 use ecow::EcoString;
-use lightcone_kit::hunted;
-use lightcone_kit::params;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;

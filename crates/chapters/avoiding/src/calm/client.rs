@@ -1,7 +1,7 @@
 //! The client submits one fact at a time and retries until a server replies.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, View};
 

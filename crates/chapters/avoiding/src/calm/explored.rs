@@ -1,7 +1,7 @@
 //! Invariants, and a small configuration for exhaustive search.
 
 use itertools::Itertools;
-use lightcone_kit::digest::digest;
+use lightcone_building_blocks::digest::digest;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;

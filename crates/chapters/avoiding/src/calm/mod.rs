@@ -26,7 +26,7 @@ pub mod server;
 use std::fmt;
 
 use ecow::EcoString;
-use lightcone_kit::params;
+use lightcone_building_blocks::params;
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -2,8 +2,8 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::list::List;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, Event, Rank, View};

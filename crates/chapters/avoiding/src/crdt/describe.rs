@@ -1,7 +1,7 @@
 //! Pictures of replicas, and display text for messages.
 
 use itertools::Itertools;
-use lightcone_kit::readings::ms;
+use lightcone_building_blocks::readings::ms;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, call_words};
 

@@ -1,8 +1,8 @@
 //! Strong convergence, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
-use lightcone_kit::digest::digest;
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::digest::digest;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

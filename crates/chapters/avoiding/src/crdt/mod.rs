@@ -32,7 +32,7 @@ mod scenarios;
 pub mod text;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -1,6 +1,6 @@
 //! The CRDT protocol's parameters.
 
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,6 @@
 //! A replica's durable state, and its replication by states, deltas or operations.
 
-use lightcone_kit::tree::TreeSet;
+use lightcone_building_blocks::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;

@@ -3,8 +3,8 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::digest::digest;
-use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
+use lightcone_building_blocks::digest::digest;
+use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched};
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;

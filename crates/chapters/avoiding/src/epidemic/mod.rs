@@ -17,7 +17,7 @@ mod explored;
 mod site;
 
 use ecow::EcoString;
-use lightcone_kit::{operations, params, variants};
+use lightcone_building_blocks::{operations, params, variants};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::numbers::Gauge;

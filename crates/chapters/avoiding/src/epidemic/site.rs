@@ -2,7 +2,7 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView, Rank};
 use lightcone_sim::sorted::Map;

@@ -1,7 +1,7 @@
 //! Invariants, and a small configuration for exhaustive search: two messages among three servers.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

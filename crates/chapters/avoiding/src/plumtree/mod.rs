@@ -18,8 +18,8 @@ mod overlay;
 mod tree;
 
 use ecow::EcoString;
-use lightcone_kit::hunted;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;

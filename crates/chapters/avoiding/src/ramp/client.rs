@@ -2,10 +2,10 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::whole::{ActionResult, Ret};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::whole::{ActionResult, Ret};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Rank, View};
 use lightcone_sim::sorted::Map;

@@ -1,8 +1,8 @@
 //! Atomic reads, and a small system in which all schedules are searched.
 
-use lightcone_kit::declare::numbered;
-use lightcone_kit::digest::digest;
-use lightcone_kit::txn::items::Key;
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::digest::digest;
+use lightcone_building_blocks::txn::items::Key;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -32,10 +32,10 @@ use std::fmt;
 use std::str::FromStr;
 
 use ecow::EcoString;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::whole as language;
-use lightcone_kit::txn::whole::{Ret, Step};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::whole as language;
+use lightcone_building_blocks::txn::whole::{Ret, Step};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

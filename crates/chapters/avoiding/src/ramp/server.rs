@@ -2,9 +2,9 @@
 
 use std::cmp::Ordering;
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, Rank, View};

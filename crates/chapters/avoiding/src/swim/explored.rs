@@ -3,7 +3,7 @@
 //! SWIM detects every crash, but avoids false positives only if messages arrive in time. The search is therefore
 //! synchronous by default.
 
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

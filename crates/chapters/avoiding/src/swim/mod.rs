@@ -20,8 +20,8 @@ pub mod members;
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::hunted;
-use lightcone_kit::{params, variants, words};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::{params, variants, words};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;

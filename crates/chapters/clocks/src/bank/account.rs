@@ -1,7 +1,7 @@
 //! An account: it pays others at random, and takes part in snapshots.
 
 use itertools::Itertools;
-use lightcone_kit::fifo::Channels;
+use lightcone_building_blocks::fifo::Channels;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};

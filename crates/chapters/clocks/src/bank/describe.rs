@@ -1,7 +1,7 @@
 //! The bank: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::pictures::{Item, Legend, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

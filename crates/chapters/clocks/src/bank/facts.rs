@@ -1,6 +1,6 @@
 //! The facts that the handlers report, each with its lines of the card, its sentence and its heading.
 
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -15,14 +15,14 @@
 //! counts a payment twice if the payer recorded before sending it and the payee after receiving it.
 //!
 //! **Assumptions.** The paper assumes reliable FIFO channels and no process failures. Here messages are numbered and
-//! handled in order ([`lightcone_kit::fifo`]). A lost message blocks its channel, and so the snapshot, unless `resend`
+//! handled in order ([`lightcone_building_blocks::fifo`]). A lost message blocks its channel, and so the snapshot, unless `resend`
 //! is set. An account that restarts has lost its balance and channels. It detects this by a flag on disk, and takes no
 //! further part.
 //!
 //! Under any fault except disk loss, a completed Chandy-Lamport snapshot is consistent and counts all the money.
 
-use lightcone_kit::fifo::{Channels, Packet};
-use lightcone_kit::params;
+use lightcone_building_blocks::fifo::{Channels, Packet};
+use lightcone_building_blocks::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;

@@ -15,7 +15,7 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::list::List;
+use lightcone_building_blocks::list::List;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, Rank, View};

@@ -10,8 +10,8 @@ mod causal;
 
 use std::hash::{Hash, Hasher};
 
-use lightcone_kit::list::List;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};

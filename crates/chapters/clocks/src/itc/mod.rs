@@ -19,7 +19,7 @@
 //! `process` implements the operations. [`monitors`] checks that stamps match causality and that IDs are disjoint.
 
 use itertools::Itertools;
-use lightcone_kit::params;
+use lightcone_building_blocks::params;
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};

@@ -1,6 +1,6 @@
 //! The client acquires the lock, and checks its lease before each write.
 
-use lightcone_kit::client::Call;
+use lightcone_building_blocks::client::Call;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::{LocalNs, Ns};

@@ -10,9 +10,9 @@
 
 use std::fmt;
 
-use lightcone_kit::client::Calls;
-use lightcone_kit::readings::ms;
-use lightcone_kit::{operations, params};
+use lightcone_building_blocks::client::Calls;
+use lightcone_building_blocks::readings::ms;
+use lightcone_building_blocks::{operations, params};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

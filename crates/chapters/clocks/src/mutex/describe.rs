@@ -1,6 +1,6 @@
 //! Mutual exclusion: text for lanes, arrows and the inspector.
 
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

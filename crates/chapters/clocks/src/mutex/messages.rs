@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use lightcone_kit::fifo::Again;
-use lightcone_kit::operations;
+use lightcone_building_blocks::fifo::Again;
+use lightcone_building_blocks::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 
 /// The paper's *Tm:Pi requests resource*. The derived ordering is its total order ⇒: by time, then by process.

@@ -18,7 +18,7 @@
 //!   process.
 //!
 //! **Assumptions.** The paper assumes reliable FIFO channels. Here messages are numbered and handled in order
-//! ([`lightcone_kit::fifo`]). Unless `resend` is set, a lost message blocks its channel, which is safe but can stop all
+//! ([`lightcone_building_blocks::fifo`]). Unless `resend` is set, a lost message blocks its channel, which is safe but can stop all
 //! progress. The paper also assumes no failures, since a single one halts the system. A process that restarts has lost
 //! its clock, queue and channels. It detects this by a flag on disk, and takes no further part.
 //!
@@ -27,8 +27,8 @@
 //!
 //! With `algorithm = ricart-agrawala`, the processes follow `ricart_agrawala/mod.rs` instead of the five rules.
 
-use lightcone_kit::fifo::{Channels, Packet};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::fifo::{Channels, Packet};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;

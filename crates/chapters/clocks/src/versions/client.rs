@@ -2,7 +2,7 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
+use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;

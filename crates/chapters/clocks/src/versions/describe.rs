@@ -1,6 +1,6 @@
 //! Display text and pictures for nodes and messages.
 
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

@@ -22,7 +22,7 @@
 //! - [`monitors`]: checks for lost updates and false conflicts against exact causal histories.
 
 use ecow::EcoString;
-use lightcone_kit::params;
+use lightcone_building_blocks::params;
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -4,8 +4,8 @@
 //! write should overwrite exactly those.
 
 use ecow::EcoString;
-use lightcone_kit::tree::{TreeMap, TreeSet};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::tree::{TreeMap, TreeSet};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::{EventId, NodeId, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

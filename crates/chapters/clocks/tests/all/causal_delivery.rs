@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_clocks::chat::Chat;
-use lightcone_kit::connection::{Connected, OnRequest};
+use lightcone_building_blocks::connection::{Connected, OnRequest};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};

@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use lightcone_kit::hunted;
+use lightcone_building_blocks::hunted;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Hazards;

@@ -1,6 +1,6 @@
 //! Labels and descriptions of the bully election's messages, timers and state.
 
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::protocol::{MsgView, View};
 
 use super::{Msg, Procedure, StateVector, Timer, colour, names};

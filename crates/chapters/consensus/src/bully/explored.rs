@@ -4,7 +4,7 @@
 //! take longer than T (`synchronous=0`), the explorer finds two coordinators (Theorem 2).
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -1,6 +1,6 @@
 //! What the handlers report, and for each fact its lines of `rules.txt`, its sentence and its heading.
 
-use lightcone_kit::words::{TextOr, servers};
+use lightcone_building_blocks::words::{TextOr, servers};
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -26,9 +26,9 @@ mod textbook;
 
 use std::fmt;
 
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::words::JoinOr;
-use lightcone_kit::{operations, params, variants};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::words::JoinOr;
+use lightcone_building_blocks::{operations, params, variants};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};

@@ -1,8 +1,8 @@
 //! Chain replication: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::register;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::register;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};

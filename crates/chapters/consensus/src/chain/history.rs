@@ -4,8 +4,8 @@ use std::hash::{Hash, Hasher};
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::stack::Stack;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::stack::Stack;
 use lightcone_sim::ids::OpId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,7 +1,7 @@
 //! The master, which manages the chain's membership (§3.1).
 
 use itertools::Itertools;
-use lightcone_kit::register::Op;
+use lightcone_building_blocks::register::Op;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 

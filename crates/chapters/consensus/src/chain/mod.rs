@@ -58,9 +58,9 @@ mod scenarios;
 mod server;
 
 use itertools::Itertools;
-use lightcone_kit::hunted;
-use lightcone_kit::register::{Answer, Client, NoStaleRead, Op, Registers, Ret};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::register::{Answer, Client, NoStaleRead, Op, Registers, Ret};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -360,7 +360,7 @@ impl Words for Chain {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Patience => lightcone_kit::register::DESCRIBE_PATIENCE.to_owned(),
+            Timer::Patience => lightcone_building_blocks::register::DESCRIBE_PATIENCE.to_owned(),
             Timer::Beat => "sign of life".to_owned(),
             Timer::Resend => "send again".to_owned(),
             Timer::Silent(node) => format!("{node} is silent"),

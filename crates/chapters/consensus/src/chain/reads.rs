@@ -1,7 +1,7 @@
 //! Serves reads: the tail, or with CRAQ every server.
 
 use ecow::EcoString;
-use lightcone_kit::register::{Answer, Op, Ret};
+use lightcone_building_blocks::register::{Answer, Op, Ret};
 use lightcone_sim::ids::{NodeId, OpId};
 
 use super::facts::reads::{ReadFact as Fact, Source};

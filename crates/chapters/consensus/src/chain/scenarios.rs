@@ -1,6 +1,6 @@
 //! The default scenario and the examples.
 
-use lightcone_kit::register;
+use lightcone_building_blocks::register;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};

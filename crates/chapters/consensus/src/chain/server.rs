@@ -2,7 +2,7 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::register::{Answer, Op, Ret};
+use lightcone_building_blocks::register::{Answer, Op, Ret};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::Ns;

@@ -1,6 +1,6 @@
 //! The acceptor: stores the managers' votes. One promise covers all instances of a transaction.
 
-use lightcone_kit::commit::Vote;
+use lightcone_building_blocks::commit::Vote;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

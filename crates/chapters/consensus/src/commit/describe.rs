@@ -1,9 +1,9 @@
 //! Paxos Commit: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

@@ -1,8 +1,8 @@
 //! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

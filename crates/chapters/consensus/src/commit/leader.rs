@@ -1,8 +1,8 @@
 //! The leader: drives a transaction to its outcome. Another leader may take over at any time (§4).
 
 use itertools::Itertools;
-use lightcone_kit::commit::Vote;
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::commit::Vote;
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
@@ -81,7 +81,7 @@ impl Step<'_, '_> {
 
         let me = self.ctx.me();
         let round = self.server.round.max(self.ctx.stable().last).saturating_add(1);
-        let ballot = Some(lightcone_kit::synod::Ballot { round, proposer: me });
+        let ballot = Some(lightcone_building_blocks::synod::Ballot { round, proposer: me });
         self.ctx.note(|| {
             format!("{txn} has not ended: {me} begins ballot {} for all its instances.", name(ballot))
         });

@@ -1,6 +1,6 @@
 //! Derives a transaction's outcome from the accepted values.
 
-use lightcone_kit::commit::{Decision, Vote};
+use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -1,7 +1,7 @@
 //! The resource manager: votes in its own instance of Paxos, then waits for the outcome.
 
 use itertools::Itertools;
-use lightcone_kit::commit::{Decision, Vote};
+use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
 

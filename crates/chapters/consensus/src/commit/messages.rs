@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
 /// `None` is ballot 0, in which the managers propose their own votes.
-pub type Ballot = Option<lightcone_kit::synod::Ballot>;
+pub type Ballot = Option<lightcone_building_blocks::synod::Ballot>;
 
 /// The managers' votes, or the votes proposed for them.
 pub type Votes = Map<NodeId, Vote>;

@@ -45,12 +45,12 @@ mod scenarios;
 
 use std::ops::Range;
 
-use lightcone_kit::client::Caller;
-use lightcone_kit::commit::{Decision, Op, Vote};
-use lightcone_kit::hunted;
-use lightcone_kit::synod::Acceptor;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::Caller;
+use lightcone_building_blocks::commit::{Decision, Op, Vote};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::synod::Acceptor;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -1,7 +1,7 @@
 //! Invariant monitors (§2), based on the managers' disk writes.
 
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::replicated::{ApplyResult, Command, Index, Log, Machine, Op, Request, Ret, Serial};
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Log, Machine, Op, Request, Ret, Serial};
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::sorted::Map;

@@ -1,8 +1,8 @@
 //! CORFU: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Command, Index, command_text};
-use lightcone_kit::words::{JoinOr, TextOr, doing};
+use lightcone_building_blocks::replicated::{Command, Index, command_text};
+use lightcone_building_blocks::words::{JoinOr, TextOr, doing};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 

@@ -1,8 +1,8 @@
 //! State invariants for the explorer.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
-use lightcone_kit::replicated::{Index, command_text as text, store};
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::replicated::{Index, command_text as text, store};
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Command, Index, Serial};
+use lightcone_building_blocks::replicated::{Command, Index, Serial};
 use lightcone_sim::ids::NodeId;
 
 /// The assignment of roles to servers (§3.1).

@@ -1,7 +1,7 @@
 //! Finds, for the story, a read that ends before an entry which a client had already replayed. No node can see that.
 
-use lightcone_kit::one_log::OneCommandASlot;
-use lightcone_kit::replicated::Index;
+use lightcone_building_blocks::one_log::OneCommandASlot;
+use lightcone_building_blocks::replicated::Index;
 use lightcone_sim::fact::Phrase;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

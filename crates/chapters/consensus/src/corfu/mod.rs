@@ -45,10 +45,10 @@ mod scenarios;
 mod server;
 
 use itertools::Itertools;
-use lightcone_kit::one_log::OneCommandASlot;
-use lightcone_kit::replicated::{Index, Op, Ret};
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::one_log::OneCommandASlot;
+use lightcone_building_blocks::replicated::{Index, Op, Ret};
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

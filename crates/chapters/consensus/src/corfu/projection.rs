@@ -1,8 +1,8 @@
 //! Reconfiguration (§3.3): a client fetches a newer projection, or creates one by sealing the servers and proposing it.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::Index;
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::replicated::Index;
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -1,8 +1,8 @@
 //! The servers: write-once storage, the sequencer, and the auxiliary, which stores the projection.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Command, Index, Serial};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::replicated::{Command, Index, Serial};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Rank};
 

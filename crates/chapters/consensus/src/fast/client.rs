@@ -1,6 +1,6 @@
 //! The client: proposes to all acceptors, and learns from their votes.
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 

@@ -1,7 +1,7 @@
 //! Fast Paxos: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::pictures::{Item, Legend, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

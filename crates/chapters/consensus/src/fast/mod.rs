@@ -45,9 +45,9 @@ mod scenarios;
 mod server;
 
 use itertools::Itertools;
-use lightcone_kit::hunted;
-use lightcone_kit::quorum::{fast_quorum, majority};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::quorum::{fast_quorum, majority};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -62,8 +62,8 @@ mod tests {
     fn what_may_have_been_chosen_is_picked() {
         let round = Round::first(1, NodeId::server(0), true);
         for acceptors in 1..=7_usize {
-            let classic = lightcone_kit::quorum::majority(acceptors);
-            let fast = lightcone_kit::quorum::fast_quorum(acceptors, classic);
+            let classic = lightcone_building_blocks::quorum::majority(acceptors);
+            let fast = lightcone_building_blocks::quorum::fast_quorum(acceptors, classic);
             let quorums = Quorums { acceptors, classic, fast };
             for (tea, asked) in
                 (0..1_u32 << acceptors).flat_map(|tea| (0..1_u32 << acceptors).map(move |q| (tea, q)))

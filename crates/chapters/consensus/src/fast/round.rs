@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 
 /// A round of voting. A ballot has a first round, followed by rounds that recover from collisions. No other

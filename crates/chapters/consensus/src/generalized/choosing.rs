@@ -85,7 +85,7 @@ mod tests {
     use lightcone_sim::ids::{OpId, OpSource};
 
     use super::*;
-    use lightcone_kit::replicated::{Request, Serial};
+    use lightcone_building_blocks::replicated::{Request, Serial};
 
     const QUORUMS: Quorums = Quorums { acceptors: 4, classic: 3, fast: 3 };
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::replicated::{ApplyResult, Op, Request, Serial};
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::replicated::{ApplyResult, Op, Request, Serial};
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Rank};

@@ -1,8 +1,8 @@
 //! Generalized Paxos: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::Op;
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::replicated::Op;
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

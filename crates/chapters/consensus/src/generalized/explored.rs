@@ -1,9 +1,9 @@
 //! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
-use lightcone_kit::digest::digest;
-use lightcone_kit::replicated::store;
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::digest::digest;
+use lightcone_building_blocks::replicated::store;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -23,7 +23,7 @@ impl Explored for Generalized {
 
     fn milestones(&self, me: NodeId, local: &Local<Generalized>) -> Vec<Milestone> {
         let Some(State::Client(client)) = &local.state else { return Vec::new() };
-        let at = |(place, request): (u64, &std::sync::Arc<lightcone_kit::replicated::Request>)| Milestone {
+        let at = |(place, request): (u64, &std::sync::Arc<lightcone_building_blocks::replicated::Request>)| Milestone {
             property: CONSISTENCY,
             about: digest((self.key(&request.op), place)),
             is: digest((request.client, request.serial)),

@@ -6,9 +6,9 @@
 use std::sync::Arc;
 
 use ecow::EcoString;
-use lightcone_kit::list::List;
-use lightcone_kit::replicated::{ApplyResult, Machine, Op, Request};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::replicated::{ApplyResult, Machine, Op, Request};
+use lightcone_building_blocks::tree::TreeMap;
 
 /// Commands with the same key conflict, and must be ordered.
 pub type Key = EcoString;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::Request;
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::replicated::Request;
+use lightcone_building_blocks::synod::Ballot;
 
 use super::history::History;
 

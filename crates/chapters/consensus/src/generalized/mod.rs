@@ -33,11 +33,11 @@ mod monitors;
 mod scenarios;
 mod server;
 
-use lightcone_kit::hunted;
-use lightcone_kit::quorum::{fast_quorum, majority};
-use lightcone_kit::replicated::{Op, Ret};
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::quorum::{fast_quorum, majority};
+use lightcone_building_blocks::replicated::{Op, Ret};
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::replicated::Request;
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::replicated::Request;
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Rank};

@@ -1,8 +1,8 @@
 //! Multi-Paxos: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{ApplyResult, Index, command_text as text, command_words};
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::replicated::{ApplyResult, Index, command_text as text, command_words};
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 

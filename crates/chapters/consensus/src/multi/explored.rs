@@ -3,7 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Index, command_text as text, store};
+use lightcone_building_blocks::replicated::{Index, command_text as text, store};
 use lightcone_sim::explored::{Explored, Milestone, Object};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -1,9 +1,9 @@
 //! What the handlers report, and for each fact its lines of `rules.txt`, its sentence and its heading.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Command, Index, Serial};
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::words::{self, TextOr};
+use lightcone_building_blocks::replicated::{Command, Index, Serial};
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::words::{self, TextOr};
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Command, Index, Request, Sent, Serial};
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::replicated::{Command, Index, Request, Sent, Serial};
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set};
 
@@ -292,7 +292,7 @@ impl Step<'_, '_> {
                     return self.reply(
                         from,
                         serial,
-                        Answer::Outcome(lightcone_kit::replicated::ApplyResult::Done(ret)),
+                        Answer::Outcome(lightcone_building_blocks::replicated::ApplyResult::Done(ret)),
                     );
                 }
                 asked.insert((request.client, serial));

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{ApplyResult, Command, Index, Request, Sent, Serial};
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Request, Sent, Serial};
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,6 +1,6 @@
 //! The small system that `lightcone explore` searches.
 
-use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
+use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched};
 
 use super::{Multi, Params, Variant};
 

@@ -1,8 +1,8 @@
 //! Invariants.
 
-use lightcone_kit::replicated::Index;
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::replicated::Index;
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

@@ -1,6 +1,6 @@
 //! The client: submits a value, and waits to learn the chosen one.
 
-use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::client::{Caller, Calls, Fallback, Timeout};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 

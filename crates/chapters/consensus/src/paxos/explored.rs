@@ -1,7 +1,7 @@
 //! State invariants for the explorer: agreement (§2.1).
 
 use itertools::Itertools;
-use lightcone_kit::digest::digest;
+use lightcone_building_blocks::digest::digest;
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, Object, World};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::single_step::Local;

@@ -1,6 +1,6 @@
 //! Starts Paxos from a given state: promises, accepted proposals and next ballots.
 
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::given::{self, Flaw, Given, expected};
 use lightcone_sim::ids::{NodeId, Nodes};
 

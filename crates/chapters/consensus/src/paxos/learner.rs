@@ -5,7 +5,7 @@
 //! is chosen, because acceptors can be down and remember only their last proposal. The learner then has *a proposer
 //! issue a proposal*, as in the paper. The new ballot chooses the same value again and notifies all learners.
 
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Set;

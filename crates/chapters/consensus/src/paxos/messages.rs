@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::synod::Ballot;
 use itertools::Itertools;
 use lightcone_sim::call;
 

@@ -43,10 +43,10 @@
 
 use std::ops::Range;
 
-use lightcone_kit::client::{Call, Caller};
-use lightcone_kit::hunted;
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::{Call, Caller};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::given::{Flaw, Given};
 use lightcone_sim::ids::{NodeId, Nodes};

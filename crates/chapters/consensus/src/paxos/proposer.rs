@@ -4,7 +4,7 @@
 //! a higher ballot, the proposer abandons its ballot, which is always safe, and retries with a higher one. The delay is
 //! random, because two proposers that retry immediately could preempt each other forever (§2.4).
 
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};

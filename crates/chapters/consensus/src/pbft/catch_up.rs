@@ -4,8 +4,8 @@
 //! and the others resend the messages that it lacks.
 
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Command, Index};
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Command, Index};
 use lightcone_sim::ids::NodeId;
 
 use super::Pbft;

@@ -4,9 +4,9 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
-use lightcone_kit::quorum::reached_by;
-use lightcone_kit::replicated::{ApplyResult, Op, Request, Serial};
+use lightcone_building_blocks::client::{Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::quorum::reached_by;
+use lightcone_building_blocks::replicated::{ApplyResult, Op, Request, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;

@@ -1,10 +1,10 @@
 //! PBFT: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{ApplyResult, Index, command_text as text};
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{ApplyResult, Index, command_text as text};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::pictures::{Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{ApplyResult, Command, Index, Request, Ret, Serial};
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Request, Ret, Serial};
 use lightcone_sim::ids::NodeId;
 
 pub(super) fn digest(command: &Command) -> Digest {

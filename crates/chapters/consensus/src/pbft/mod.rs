@@ -59,10 +59,10 @@ mod replica;
 mod scenarios;
 mod view_change;
 
-use lightcone_kit::client::{Call, Caller};
-use lightcone_kit::replicated::{Op, Ret};
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::{Call, Caller};
+use lightcone_building_blocks::replicated::{Op, Ret};
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -1,9 +1,9 @@
 //! Checks that replicas execute one order, and tells the story of a primary that equivocates.
 
 use itertools::Itertools;
-use lightcone_kit::one_log::OneCommandASlot;
-use lightcone_kit::replicated::{Command, Index};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::one_log::OneCommandASlot;
+use lightcone_building_blocks::replicated::{Command, Index};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::fact::Phrase;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

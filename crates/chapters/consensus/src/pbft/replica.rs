@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{ApplyResult, Command, Index, Log, Machine, Request, Serial};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Log, Machine, Request, Serial};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::quorum::reached_by;
-use lightcone_kit::replicated::{Command, Index};
+use lightcone_building_blocks::quorum::reached_by;
+use lightcone_building_blocks::replicated::{Command, Index};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;

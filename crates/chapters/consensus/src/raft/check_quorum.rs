@@ -6,7 +6,7 @@
 //! The dissertation makes the second rule part of PreVote. Here, as in etcd, it comes with `check_quorum`, and PreVote
 //! alone only compares logs.
 
-use lightcone_kit::quorum::Vote;
+use lightcone_building_blocks::quorum::Vote;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 

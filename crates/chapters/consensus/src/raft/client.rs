@@ -1,7 +1,7 @@
 //! The client (§8): numbers its requests, finds the leader, and retries until it gets a reply.
 
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::replicated::{ApplyResult, Op};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::replicated::{ApplyResult, Op};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 

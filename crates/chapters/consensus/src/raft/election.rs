@@ -1,7 +1,7 @@
 //! Leader election (§5.2) and its restriction (§5.4.1).
 
-use lightcone_kit::quorum::Vote;
-use lightcone_kit::replicated::{Command, Index, Term};
+use lightcone_building_blocks::quorum::Vote;
+use lightcone_building_blocks::replicated::{Command, Index, Term};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 

@@ -1,7 +1,7 @@
 //! Raft's invariants (Figure 3) for the explorer.
 
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Command, Index, Serial, Term, command_text, store};
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Command, Index, Serial, Term, command_text, store};
 use lightcone_sim::explored::{Broken, Explored, Milestone, Names, Object, World, permuted};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::single_step::Local;

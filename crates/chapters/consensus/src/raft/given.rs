@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::{Command, Entry, Index, Log, Op, Request, Serial, Term};
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::replicated::{Command, Entry, Index, Log, Op, Request, Serial, Term};
 use lightcone_sim::given::{self, EARLIER_CALL, Flaw, Given, expected};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::Protocol;

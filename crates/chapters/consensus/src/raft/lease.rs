@@ -4,7 +4,7 @@
 //! Unlike the rest of Raft, leases depend on clocks: followers' clocks must not run too fast, and the leader's must not
 //! stop. Servers must also ignore vote requests after recently hearing from a leader (§4.2.3, `check_quorum.rs`).
 
-use lightcone_kit::replicated::{Request, Ret};
+use lightcone_building_blocks::replicated::{Request, Ret};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
 

@@ -16,8 +16,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::quorum::{Vote, majority, reached_by};
-use lightcone_kit::replicated::{Command, Config, Index, Log, Members, Op, Refused, Request, Term};
+use lightcone_building_blocks::quorum::{Vote, majority, reached_by};
+use lightcone_building_blocks::replicated::{Command, Config, Index, Log, Members, Op, Refused, Request, Term};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 

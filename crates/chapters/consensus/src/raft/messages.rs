@@ -3,7 +3,7 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{ApplyResult, Entry, Index, Request, Sent, Serial, Snapshot, Term};
+use lightcone_building_blocks::replicated::{ApplyResult, Entry, Index, Request, Sent, Serial, Snapshot, Term};
 use lightcone_sim::ids::NodeId;
 
 /// The two RPCs of Figure 2, client requests (§8), and the messages of the extensions.

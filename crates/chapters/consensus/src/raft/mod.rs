@@ -80,9 +80,9 @@ mod transfer;
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Command, Config, Entry, Index, Op, Ret, Term};
-use lightcone_kit::client::Caller;
-use lightcone_kit::hunted;
+use lightcone_building_blocks::replicated::{Command, Config, Entry, Index, Op, Ret, Term};
+use lightcone_building_blocks::client::Caller;
+use lightcone_building_blocks::hunted;
 use lightcone_sim::call;
 use lightcone_sim::given::Given;
 use lightcone_sim::ids::{NodeId, Nodes};

@@ -1,7 +1,7 @@
 //! The small system that `lightcone explore` searches.
 
 use lightcone_explore::Watched;
-use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched, UNIT};
+use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched, UNIT};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;

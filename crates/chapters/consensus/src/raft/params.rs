@@ -1,6 +1,6 @@
 //! Raft's parameters and deliberately broken variants.
 
-use lightcone_kit::variants;
+use lightcone_building_blocks::variants;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};

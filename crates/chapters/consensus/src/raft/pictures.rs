@@ -1,7 +1,7 @@
 //! Pictures of a server's state: election timer, votes, replication, lease, store and log terms.
 
-use lightcone_kit::replicated::Index;
-use lightcone_kit::quorum::majority;
+use lightcone_building_blocks::replicated::Index;
+use lightcone_building_blocks::quorum::majority;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Deadline, Form, Item, Legend, Picture};
 use lightcone_sim::protocol::{Words, Protocol};

@@ -8,7 +8,7 @@
 //! Pre-votes are neither binding nor persisted: a server may grant them to several candidates. Safety still rests on
 //! the real votes alone.
 
-use lightcone_kit::quorum::Vote;
+use lightcone_building_blocks::quorum::Vote;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 

@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{ApplyResult, Request};
+use lightcone_building_blocks::replicated::{ApplyResult, Request};
 use lightcone_sim::ids::NodeId;
 
 use super::facts::ExtensionFact as Fact;

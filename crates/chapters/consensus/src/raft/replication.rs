@@ -1,6 +1,6 @@
 //! Log replication and the commit rule (§5.3, §5.4.2).
 
-use lightcone_kit::replicated::{Command, Entry, Index, Sent};
+use lightcone_building_blocks::replicated::{Command, Entry, Index, Sent};
 use lightcone_sim::ids::NodeId;
 
 use super::Variant;

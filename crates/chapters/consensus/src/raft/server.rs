@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Request, Ret, Term};
+use lightcone_building_blocks::replicated::{ApplyResult, Command, Entry, Index, Log, Request, Ret, Term};
 use lightcone_sim::given::EARLIER_CALL;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;

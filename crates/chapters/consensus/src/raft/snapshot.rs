@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{LastMembers, Log, Sent, Snapshot};
+use lightcone_building_blocks::replicated::{LastMembers, Log, Sent, Snapshot};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::Calls;
-use lightcone_kit::replicated::{Index, Log, Machine, Op, Request, Serial, Snapshot, Term};
+use lightcone_building_blocks::client::Calls;
+use lightcone_building_blocks::replicated::{Index, Log, Machine, Op, Request, Serial, Snapshot, Term};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;

@@ -22,8 +22,8 @@ mod monitors;
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::words::JoinOr;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::words::JoinOr;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -1,6 +1,6 @@
 //! The small system that `lightcone explore` searches.
 
-use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_building_blocks::model::{Context, Model, Query, Searched};
 
 use super::{Params, Value, Variant, Vote};
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
-use lightcone_kit::replicated::{ApplyResult, Op, Request, Serial};
+use lightcone_building_blocks::client::{Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::replicated::{ApplyResult, Op, Request, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 

@@ -1,9 +1,9 @@
 //! Viewstamped Replication: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::one_log;
-use lightcone_kit::replicated::{ApplyResult, Index, command_text};
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::one_log;
+use lightcone_building_blocks::replicated::{ApplyResult, Index, command_text};
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::{MsgView, View, Weight};

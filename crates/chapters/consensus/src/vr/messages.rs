@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
+use lightcone_building_blocks::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
 use lightcone_sim::ids::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

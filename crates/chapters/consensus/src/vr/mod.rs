@@ -50,11 +50,11 @@ mod replica;
 mod scenarios;
 mod view_change;
 
-use lightcone_kit::client::{Call, Caller};
-use lightcone_kit::hunted;
-use lightcone_kit::one_log::{self, LogState, OneLog};
-use lightcone_kit::replicated::{Op, Ret, Serial};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::{Call, Caller};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::one_log::{self, LogState, OneLog};
+use lightcone_building_blocks::replicated::{Op, Ret, Serial};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -4,7 +4,7 @@
 //! forgotten them. So replicas track each other's restart counts, and ignore messages with an outdated count (Michael
 //! et al., 2017). A recovering replica first asks the others for its own count, increments it, and then sends RECOVERY.
 
-use lightcone_kit::replicated::{Index, Log};
+use lightcone_building_blocks::replicated::{Index, Log};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};

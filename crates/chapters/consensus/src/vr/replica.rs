@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::quorum::{majority, reached_by};
-use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Term};
+use lightcone_building_blocks::quorum::{majority, reached_by};
+use lightcone_building_blocks::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Term};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated;
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::replicated::{ApplyResult, Index, Request, Serial};
+use lightcone_building_blocks::replicated;
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::replicated::{ApplyResult, Index, Request, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 

@@ -1,9 +1,9 @@
 //! Zab: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::one_log;
-use lightcone_kit::replicated::{ApplyResult, Index, command_text};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::one_log;
+use lightcone_building_blocks::replicated::{ApplyResult, Index, command_text};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::{LogView, MsgView, SharedUpTo, Status, View, Weight};

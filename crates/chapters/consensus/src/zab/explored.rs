@@ -1,9 +1,9 @@
 //! State invariants and a small model for the explorer.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
-use lightcone_kit::one_log::{self, NOTHING_LOST, ONE_ORDER, OneLog};
-use lightcone_kit::replicated::Index;
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::one_log::{self, NOTHING_LOST, ONE_ORDER, OneLog};
+use lightcone_building_blocks::replicated::Index;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};

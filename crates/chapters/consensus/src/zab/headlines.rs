@@ -4,8 +4,8 @@
 
 use std::hash::Hash;
 
-use lightcone_kit::replicated::{Command, Index};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::replicated::{Command, Index};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

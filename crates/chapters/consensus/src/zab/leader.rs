@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::quorum::{majority, reached_by};
-use lightcone_kit::replicated::{Command, Entry, Index, Request, Term};
+use lightcone_building_blocks::quorum::{majority, reached_by};
+use lightcone_building_blocks::replicated::{Command, Entry, Index, Request, Term};
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

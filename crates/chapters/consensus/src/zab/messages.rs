@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
+use lightcone_building_blocks::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
 use lightcone_sim::ids::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -83,7 +83,7 @@ pub enum ClientRequest {
     /// The request's serial keeps the write from being executed twice.
     Write(Arc<Request>),
     /// Reads from this server's local copy, which may be stale.
-    Read(lightcone_kit::replicated::Op),
+    Read(lightcone_building_blocks::replicated::Op),
     /// Asks this server to catch up with everything committed.
     Sync,
 }

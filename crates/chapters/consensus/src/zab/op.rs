@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::replicated;
+use lightcone_building_blocks::replicated;
 
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Ret, Serial};
+use lightcone_building_blocks::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Ret, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Rank, call_words};
 use lightcone_sim::sorted::{Map, Set};

@@ -1,8 +1,8 @@
 //! The facts that the handlers report, each with its lines of the card, its sentence and its heading.
 
 use ecow::EcoString;
-use lightcone_kit::register::Op;
-use lightcone_kit::words::{self, TextOr};
+use lightcone_building_blocks::register::Op;
+use lightcone_building_blocks::words::{self, TextOr};
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Rank, call_words};

@@ -4,9 +4,9 @@ use std::fmt;
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::list::List;
-use lightcone_kit::register::{Answer, Ret};
-use lightcone_kit::tree::TreeSet;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::register::{Answer, Ret};
+use lightcone_building_blocks::tree::TreeSet;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{LogItem, LogView, SharedUpTo};
 

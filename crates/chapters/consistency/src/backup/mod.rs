@@ -19,11 +19,11 @@
 //! - `primary`: the primary's role, and failover;
 //! - [`monitors`]: checks that no acknowledged write is lost.
 
-use lightcone_kit::hunted;
-use lightcone_kit::list::List;
-use lightcone_kit::params;
-use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -2,7 +2,7 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;

@@ -1,9 +1,9 @@
 //! The primary's role, and failover.
 
 use ecow::EcoString;
-use lightcone_kit::list::List;
-use lightcone_kit::register::{Answer, Op, Ret};
-use lightcone_kit::words::{self, TextOr};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::register::{Answer, Op, Ret};
+use lightcone_building_blocks::words::{self, TextOr};
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Rank};

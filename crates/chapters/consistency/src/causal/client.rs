@@ -1,7 +1,7 @@
 //! The client: tracks the dependencies of its next write.
 
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::register::{Op, PATIENCE, Ret};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::register::{Op, PATIENCE, Ret};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
 

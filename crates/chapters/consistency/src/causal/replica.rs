@@ -1,8 +1,8 @@
 //! The replica: it answers at once, and buffers writes that arrive before their dependencies.
 
 use itertools::Itertools;
-use lightcone_kit::register::{Op, Ret};
-use lightcone_kit::words::{self, JoinOr};
+use lightcone_building_blocks::register::{Op, Ret};
+use lightcone_building_blocks::words::{self, JoinOr};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::stamp::version::Dot;

@@ -1,7 +1,7 @@
 //! Display text and pictures for nodes and messages.
 
-use lightcone_kit::readings::ms;
-use lightcone_kit::register::{describe_answer, describe_ask};
+use lightcone_building_blocks::readings::ms;
+use lightcone_building_blocks::register::{describe_answer, describe_ask};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

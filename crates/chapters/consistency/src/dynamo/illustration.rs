@@ -1,7 +1,7 @@
 //! The ring of servers, with the keys and hints that each holds.
 
 use itertools::Itertools;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::illustration::{Form, Illustration, Replay, Ring, RingKey};
 

@@ -8,7 +8,7 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
+use lightcone_building_blocks::digest::Digest;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 

@@ -24,11 +24,11 @@
 //! - [`monitors`]: checks that no acknowledged write is lost.
 
 use ecow::EcoString;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::register::{Answer, Client, NoStaleRead, Op, Registers, Ret, usual_scenario};
-use lightcone_kit::tree::TreeSet;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::register::{Answer, Client, NoStaleRead, Op, Registers, Ret, usual_scenario};
+use lightcone_building_blocks::tree::TreeSet;
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};

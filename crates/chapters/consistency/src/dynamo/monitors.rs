@@ -1,8 +1,8 @@
-//! Invariants other than *no stale read* ([`NoStaleRead`](lightcone_kit::register::NoStaleRead)).
+//! Invariants other than *no stale read* ([`NoStaleRead`](lightcone_building_blocks::register::NoStaleRead)).
 
 use ecow::EcoString;
-use lightcone_kit::register::{Client, Op};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::register::{Client, Op};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::{EventId, NodeId, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;

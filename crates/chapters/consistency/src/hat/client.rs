@@ -2,11 +2,11 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::register::PATIENCE;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::whole::{ActionResult, Op, Ret, Step};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::register::PATIENCE;
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::whole::{ActionResult, Op, Ret, Step};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{Ctx, Event, Rank, View};
 use lightcone_sim::sorted::Map;

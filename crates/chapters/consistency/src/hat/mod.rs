@@ -21,11 +21,11 @@
 use std::fmt;
 
 use ecow::EcoString;
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::whole::{Op, Ret};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::whole::{Op, Ret};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::call;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -256,7 +256,7 @@ impl Words for Hat {
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
             Timer::Think => "it has thought",
-            Timer::Patience => lightcone_kit::register::DESCRIBE_PATIENCE,
+            Timer::Patience => lightcone_building_blocks::register::DESCRIBE_PATIENCE,
             Timer::Resend => "tell it again",
         }
         .to_owned()

@@ -1,8 +1,8 @@
 //! A server: stores every write, exposes those that its guarantee allows, and replicates to the others.
 
 use itertools::Itertools;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::words::{self, JoinOr};
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::words::{self, JoinOr};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, Event, Rank, View};

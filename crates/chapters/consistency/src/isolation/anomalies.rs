@@ -1,9 +1,9 @@
 //! Names the anomaly of a committing transaction: a lost update, read skew or a phantom (Berenson et al., 1995). The
 //! store cannot, because it does not remember reads. Weak levels allow these, so they are outcomes, not violations.
 
-use lightcone_kit::txn::items::{Items, Seen as Values};
-use lightcone_kit::txn::language::ReadMode;
-use lightcone_kit::txn::outcome::{Request, TxnOutcome, shown};
+use lightcone_building_blocks::txn::items::{Items, Seen as Values};
+use lightcone_building_blocks::txn::language::ReadMode;
+use lightcone_building_blocks::txn::outcome::{Request, TxnOutcome, shown};
 use lightcone_sim::fact::Phrase;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Report, Seen};

@@ -1,10 +1,10 @@
 //! The client runs one transaction at a time, step by step.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::txn::items::Seen;
-use lightcone_kit::txn::language::{Op, ReadMode};
-use lightcone_kit::txn::outcome::{Request, Txn, TxnOutcome};
-use lightcone_kit::txn::progress::{Next, Progress};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::txn::items::Seen;
+use lightcone_building_blocks::txn::language::{Op, ReadMode};
+use lightcone_building_blocks::txn::outcome::{Request, Txn, TxnOutcome};
+use lightcone_building_blocks::txn::progress::{Next, Progress};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 

@@ -1,9 +1,9 @@
 //! Display text and pictures for nodes and messages.
 
 use itertools::Itertools;
-use lightcone_kit::txn::items::{Items, Key, Value};
-use lightcone_kit::txn::language::ReadMode;
-use lightcone_kit::txn::outcome::{Request, TxnOutcome, listed, shown};
+use lightcone_building_blocks::txn::items::{Items, Key, Value};
+use lightcone_building_blocks::txn::language::ReadMode;
+use lightcone_building_blocks::txn::outcome::{Request, TxnOutcome, listed, shown};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};

@@ -1,7 +1,7 @@
 //! Durable state: committed versions, and how clients' last transactions ended.
 
-use lightcone_kit::txn::items::{Key, Value};
-use lightcone_kit::txn::outcome::TxnOutcome;
+use lightcone_building_blocks::txn::items::{Key, Value};
+use lightcone_building_blocks::txn::outcome::TxnOutcome;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 

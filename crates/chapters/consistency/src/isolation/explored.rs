@@ -1,7 +1,7 @@
 //! State invariants for the explorer.
 
 use itertools::Itertools;
-use lightcone_kit::txn::outcome::TxnOutcome;
+use lightcone_building_blocks::txn::outcome::TxnOutcome;
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

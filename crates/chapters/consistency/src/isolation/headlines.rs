@@ -1,9 +1,9 @@
 //! The store's outcomes and notes. Together they read as the history of its transactions.
 
 use itertools::Itertools;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::language::ReadMode;
-use lightcone_kit::txn::outcome::{AbortReason, Request, listed, shown};
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::language::ReadMode;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Request, listed, shown};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Rank};
 

@@ -1,8 +1,8 @@
 //! The scope and duration of locks at each isolation level: Table 2 of Berenson et al.
 
-use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::language::ReadMode;
-use lightcone_kit::txn::outcome::Request;
+use lightcone_building_blocks::txn::items::Items;
+use lightcone_building_blocks::txn::language::ReadMode;
+use lightcone_building_blocks::txn::outcome::Request;
 use serde::{Deserialize, Serialize};
 
 

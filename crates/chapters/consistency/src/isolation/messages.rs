@@ -1,7 +1,7 @@
 //! Messages between clients and the store.
 
-use lightcone_kit::txn::items::Seen;
-use lightcone_kit::txn::outcome::{TxnOutcome, Request, Txn};
+use lightcone_building_blocks::txn::items::Seen;
+use lightcone_building_blocks::txn::outcome::{TxnOutcome, Request, Txn};
 use lightcone_sim::ids::NodeId;
 
 

@@ -1,7 +1,7 @@
 //! A transactional store with a configurable isolation level: Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil, *A
 //! Critique of ANSI SQL Isolation Levels* (SIGMOD 1995).
 //!
-//! A client sends its transaction one step at a time (see `lightcone_kit::txn::language`), so transactions interleave.
+//! A client sends its transaction one step at a time (see `lightcone_building_blocks::txn::language`), so transactions interleave.
 //! Each isolation level is defined by the mechanism that restricts the interleaving:
 //!
 //! - **Locks** (Table 2; Gray, Lorie, Putzolu and Traiger, *Granularity of Locks and Degrees of Consistency in a Shared
@@ -22,11 +22,11 @@
 //! another client may wait that long for each crashed client. Locks are granted whenever they do not conflict with a
 //! held lock, so readers can starve a writer.
 
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::txn::items::Constraint;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::txn::items::Constraint;
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -123,7 +123,7 @@ impl Protocol for TxnStore {
         opens_with: &["tidy"],
         ops: &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"],
         buttons: &["transfer 1 from x to y", "read x, read y"],
-        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        spoken: lightcone_building_blocks::txn::SPOKEN_STEPS,
         ..Params::INFO
     };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();

@@ -1,9 +1,9 @@
 //! The store, which isolates transactions by locks or by versions, depending on the level.
 
 use itertools::Itertools;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::language::ReadMode;
-use lightcone_kit::txn::outcome::{AbortReason, Request, Txn, TxnOutcome};
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::language::ReadMode;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Request, Txn, TxnOutcome};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;

@@ -1,8 +1,8 @@
 //! A client's session: its read and write sets, and its choice of server.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::register::{Op, PATIENCE, Ret};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::register::{Op, PATIENCE, Ret};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::Map;

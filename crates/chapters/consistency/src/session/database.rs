@@ -2,9 +2,9 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::register::{Op, Ret};
-use lightcone_kit::tree::TreeSet;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::register::{Op, Ret};
+use lightcone_building_blocks::tree::TreeSet;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, Rank, View};

@@ -16,9 +16,9 @@
 //! [`database`] is the server side and [`client`] the session. [`monitors`] checks all four guarantees, whether or not
 //! they are enabled.
 
-use lightcone_kit::hunted;
-use lightcone_kit::params;
-use lightcone_kit::register::{self, Op, Ret};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::register::{self, Op, Ret};
 use lightcone_sim::call;
 use lightcone_sim::ids::{Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -1,7 +1,7 @@
 //! Monitors for the four session guarantees. They run whether or not the guarantees are enabled.
 
 use itertools::Itertools;
-use lightcone_kit::register::Op;
+use lightcone_building_blocks::register::Op;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::call_words;

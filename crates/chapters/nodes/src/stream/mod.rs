@@ -12,10 +12,10 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::connection::Connected;
-use lightcone_kit::list::List;
-use lightcone_kit::params;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::connection::Connected;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};

@@ -1,6 +1,6 @@
 //! Account invariants.
 
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

@@ -153,7 +153,7 @@ fn a_server_that_has_crashed_resets_what_it_no_longer_knows() {
 
 #[test]
 fn two_who_ask_at_once_share_one_connection() {
-    use lightcone_kit::connection::Connected;
+    use lightcone_building_blocks::connection::Connected;
     use lightcone_nodes::two_generals::TwoGenerals;
     use lightcone_sim::run::Run;
     use lightcone_sim::session::Progress;

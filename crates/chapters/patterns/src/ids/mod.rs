@@ -10,10 +10,10 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use itertools::Itertools;
-use lightcone_kit::digest::{Digest, digest};
-use lightcone_kit::tree::TreeSet;
-use lightcone_kit::words::TextOr;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::digest::{Digest, digest};
+use lightcone_building_blocks::tree::TreeSet;
+use lightcone_building_blocks::words::TextOr;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

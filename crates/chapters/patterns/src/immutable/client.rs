@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::time::Ns;

@@ -17,9 +17,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::{JoinOr, TextOr};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::{JoinOr, TextOr};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};

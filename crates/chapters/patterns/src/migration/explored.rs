@@ -1,6 +1,6 @@
 //! The invariant, and the small system for the explorer.
 
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::time::Ns;
 

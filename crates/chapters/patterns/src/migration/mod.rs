@@ -11,9 +11,9 @@ mod store;
 mod writer;
 
 use itertools::Itertools;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::JoinOr;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::JoinOr;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -1,7 +1,7 @@
 //! The old and the new store. Both keep a version with each value.
 
 use itertools::Itertools;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Rank};
 

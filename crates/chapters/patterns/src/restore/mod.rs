@@ -16,8 +16,8 @@ mod intervals;
 use std::collections::VecDeque;
 
 use itertools::Itertools;
-use lightcone_kit::words::{JoinOr, TextOr};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::words::{JoinOr, TextOr};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};

@@ -17,8 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::words::JoinOr;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::words::JoinOr;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};

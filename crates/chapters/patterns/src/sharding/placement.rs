@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
+use lightcone_building_blocks::digest::Digest;
 use lightcone_sim::ids::NodeId;
 use serde::{Deserialize, Serialize};
 

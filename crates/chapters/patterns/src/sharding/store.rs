@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
 use lightcone_sim::time::Ns;

@@ -2,9 +2,9 @@
 //!
 //! The fields that end in `percent` hold parts per million once they are read, except `cold_percent`.
 
-use lightcone_kit::load::backoff::Jitter;
-use lightcone_kit::load::balancer::Pick;
-use lightcone_kit::load::queue::Order;
+use lightcone_building_blocks::load::backoff::Jitter;
+use lightcone_building_blocks::load::balancer::Pick;
+use lightcone_building_blocks::load::queue::Order;
 use lightcone_sim::scenario::Latency;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};

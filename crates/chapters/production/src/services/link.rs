@@ -1,10 +1,10 @@
 //! A caller's state for one dependency: its servers' health and load, and the retry budget, circuit breaker and cache.
 
-use lightcone_kit::load::balancer::{Candidates, shard};
-use lightcone_kit::load::breaker::Breaker;
-use lightcone_kit::load::budget::Budget;
-use lightcone_kit::load::cache::Cache;
-use lightcone_kit::load::chunked::Chunked;
+use lightcone_building_blocks::load::balancer::{Candidates, shard};
+use lightcone_building_blocks::load::breaker::Breaker;
+use lightcone_building_blocks::load::budget::Budget;
+use lightcone_building_blocks::load::cache::Cache;
+use lightcone_building_blocks::load::chunked::Chunked;
 use lightcone_sim::time::Ns;
 
 use super::description::Load;

@@ -24,7 +24,7 @@ mod system;
 mod tiers;
 mod warnings;
 
-use lightcone_kit::load::agenda::Agenda;
+use lightcone_building_blocks::load::agenda::Agenda;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;

@@ -2,9 +2,9 @@
 
 use std::collections::VecDeque;
 
-use lightcone_kit::load::agenda::Agenda;
-use lightcone_kit::load::chunked::Chunked;
-use lightcone_kit::load::queue::{Order, Queue};
+use lightcone_building_blocks::load::agenda::Agenda;
+use lightcone_building_blocks::load::chunked::Chunked;
+use lightcone_building_blocks::load::queue::{Order, Queue};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::numbers::{CallResult, Served};
 use lightcone_sim::protocol::Rank;

@@ -1,6 +1,6 @@
 //! Renders a node's state: its role, gauges, pictures and fields.
 
-use lightcone_kit::load::balancer::Pick;
+use lightcone_building_blocks::load::balancer::Pick;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Status, View, Weight};

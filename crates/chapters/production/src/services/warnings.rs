@@ -1,6 +1,6 @@
 //! Warns about settings that are valid but have no effect.
 
-use lightcone_kit::load::balancer::Pick;
+use lightcone_building_blocks::load::balancer::Pick;
 use lightcone_sim::scenario::{Action, Scenario, spelling};
 use lightcone_sim::time::Ns;
 use serde_json::Value;

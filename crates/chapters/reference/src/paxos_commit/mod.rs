@@ -5,8 +5,8 @@
 //! the leader receives the acceptors' messages instantly.
 
 use itertools::Itertools;
-use lightcone_kit::hunted;
-use lightcone_kit::params;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};

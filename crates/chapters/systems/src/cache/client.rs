@@ -1,6 +1,6 @@
 //! The application server, which keeps the cache consistent with the database. Its calls can run concurrently.
 
-use lightcone_kit::register::{Op, PATIENCE, Ret};
+use lightcone_building_blocks::register::{Op, PATIENCE, Ret};
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::sorted::Map;

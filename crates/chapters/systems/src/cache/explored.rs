@@ -1,7 +1,7 @@
 //! The cache's invariant, and a small system in which all schedules are searched.
 
-use lightcone_kit::declare::numbered;
-use lightcone_kit::register::Op;
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::register::Op;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -23,11 +23,11 @@ mod explored;
 mod servers;
 
 use ecow::EcoString;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::register::{self, Op, Ret};
-use lightcone_kit::tree::{TreeMap, TreeSet};
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::register::{self, Op, Ret};
+use lightcone_building_blocks::tree::{TreeMap, TreeSet};
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};

@@ -1,7 +1,7 @@
 //! The cache and the database. They never talk to each other.
 
 use ecow::EcoString;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::time::Ns;

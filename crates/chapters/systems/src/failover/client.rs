@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use ecow::{EcoString, eco_format};
 use lightcone_consistency::backup::log::Version;
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::register::{self, Answer, PATIENCE, Ret};
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::register::{self, Answer, PATIENCE, Ret};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
 

@@ -3,8 +3,8 @@
 use ecow::EcoString;
 use lightcone_consistency::backup::log::Version;
 use lightcone_consistency::backup::monitors::AcknowledgedWrites;
-use lightcone_kit::declare::numbered;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::explored::{self, Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};

@@ -15,12 +15,12 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_consistency::backup::log::{Entry, Log, Version};
-use lightcone_kit::list::List;
-use lightcone_kit::register::{self, Answer};
-use lightcone_kit::tree::TreeSet;
-use lightcone_kit::words::TextOr;
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::register::{self, Answer};
+use lightcone_building_blocks::tree::TreeSet;
+use lightcone_building_blocks::words::TextOr;
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;

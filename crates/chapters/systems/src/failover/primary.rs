@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_consistency::backup::log::Entry;
-use lightcone_kit::list::List;
-use lightcone_kit::register::{self, Answer, Ret};
-use lightcone_kit::words::{TextOr, servers};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::register::{self, Answer, Ret};
+use lightcone_building_blocks::words::{TextOr, servers};
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank};

@@ -1,9 +1,9 @@
 //! A replica copies and applies the primary's log, and takes part in an election when the primary falls silent.
 
 use lightcone_consistency::backup::log::{Log, Version};
-use lightcone_kit::list::List;
-use lightcone_kit::register::{self, Answer, Ret};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::register::{self, Answer, Ret};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};

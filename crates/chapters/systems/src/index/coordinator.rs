@@ -1,7 +1,7 @@
 //! The coordinator scatters each call to the shards and gathers their answers.
 
 use itertools::Itertools;
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};

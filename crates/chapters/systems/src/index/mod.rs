@@ -18,11 +18,11 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_consistency::search::AGGREGATOR;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::list::List;
-use lightcone_kit::waits;
-use lightcone_kit::words::JoinOr;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::waits;
+use lightcone_building_blocks::words::JoinOr;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::explored;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};

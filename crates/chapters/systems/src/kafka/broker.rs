@@ -1,6 +1,6 @@
 //! A broker: obeys the controller, and follows the leader.
 
-use lightcone_kit::list::List;
+use lightcone_building_blocks::list::List;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::time::LocalNs;
 

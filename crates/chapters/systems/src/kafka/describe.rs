@@ -1,7 +1,7 @@
 //! Kafka: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 

@@ -1,6 +1,6 @@
 //! Headings and notes for the controller's decisions. A decision and its adoption share one topic.
 
-use lightcone_kit::words::{TextOr, servers};
+use lightcone_building_blocks::words::{TextOr, servers};
 use lightcone_sim::protocol::{Ctx, Rank};
 
 use super::{Kafka, Metadata};

@@ -1,6 +1,6 @@
 //! The leader: appends records, serves fetches, and moves the high watermark.
 
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::fact::Count;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank};

@@ -1,8 +1,8 @@
 //! Operations, messages and timers.
 
 use ecow::EcoString;
-use lightcone_kit::list::List;
-use lightcone_kit::operations;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::LocalNs;

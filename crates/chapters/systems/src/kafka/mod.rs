@@ -30,9 +30,9 @@ mod leader;
 mod messages;
 mod producer;
 
-use lightcone_kit::list::List;
-use lightcone_kit::register::DESCRIBE_PATIENCE;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::register::DESCRIBE_PATIENCE;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};

@@ -1,7 +1,7 @@
 //! The producer: finds the leader, and keeps a ledger of its writes.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::register::PATIENCE;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::register::PATIENCE;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Set;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::replicated::{self, Request, Serial};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::replicated::{self, Request, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::time::Ns;

@@ -1,8 +1,8 @@
 //! Locks: text for lanes, arrows and the inspector.
 
 use lightcone_consensus::zab::Zab;
-use lightcone_kit::replicated::Op;
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::replicated::Op;
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Words, MsgView, Protocol, View};
 

@@ -1,6 +1,6 @@
 //! The lock's invariants, and a small system in which all schedules are searched.
 
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

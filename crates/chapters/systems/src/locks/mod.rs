@@ -21,7 +21,7 @@ mod server;
 mod storage;
 
 use lightcone_consensus::zab::{self, Zab};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

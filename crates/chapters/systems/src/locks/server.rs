@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lightcone_consensus::zab::{self, Phase, Role, Zab};
-use lightcone_kit::replicated::{Command, Index, Op, Request, Serial};
+use lightcone_building_blocks::replicated::{Command, Index, Op, Request, Serial};
 use lightcone_sim::ids::{NodeId, OpId, OpSource};
 use lightcone_sim::layer::InnerEffect;
 use lightcone_sim::protocol::{Ctx, Effect, Event, Protocol, Rank};

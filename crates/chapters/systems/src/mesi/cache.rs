@@ -1,6 +1,6 @@
 //! A core: its cache, and the instruction that it runs.
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
 use lightcone_sim::sorted::Map;
 

@@ -1,7 +1,7 @@
 //! The memory, and its directory of the caches that hold each line.
 
 use itertools::Itertools;
-use lightcone_kit::list::List;
+use lightcone_building_blocks::list::List;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};

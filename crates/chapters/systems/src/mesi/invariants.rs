@@ -1,7 +1,7 @@
 //! The invariants of coherent caches, and a small system to explore.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 
 use super::{Mesi, Mode, Params, State, Variant, words};

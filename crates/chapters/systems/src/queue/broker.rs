@@ -1,6 +1,6 @@
 //! The queue: keeps messages on disk, and gives each consumer one at a time.
 
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::sorted::{Map, Set};

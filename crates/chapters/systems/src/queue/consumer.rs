@@ -1,7 +1,7 @@
 //! The consumer: works on one message at a time, and applies it to the database.
 
-use lightcone_kit::register::PATIENCE;
-use lightcone_kit::tree::TreeSet;
+use lightcone_building_blocks::register::PATIENCE;
+use lightcone_building_blocks::tree::TreeSet;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::scenario::Latency;

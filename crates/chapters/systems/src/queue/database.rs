@@ -1,7 +1,7 @@
 //! The database, where messages have their effects.
 
-use lightcone_kit::list::List;
-use lightcone_kit::tree::{TreeMap, TreeSet};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::tree::{TreeMap, TreeSet};
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 
 use super::messages::{DeliveryResult, Stream};

@@ -1,6 +1,6 @@
 //! The queue: text for lanes, arrows and the inspector.
 
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, View};

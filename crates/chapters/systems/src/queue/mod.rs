@@ -28,8 +28,8 @@ mod explored;
 mod messages;
 mod producer;
 
-use lightcone_kit::params;
-use lightcone_kit::waits;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::waits;
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;

@@ -1,9 +1,9 @@
 //! The producer: numbers its messages, and repeats each until a queue has it.
 
 use ecow::EcoString;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::register::PATIENCE;
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::register::PATIENCE;
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 

@@ -6,7 +6,7 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::sorted::Map;

@@ -15,11 +15,11 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::list::List;
-use lightcone_kit::params;
-use lightcone_kit::words::JoinOr;
-use lightcone_kit::{hunted, waits};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::params;
+use lightcone_building_blocks::words::JoinOr;
+use lightcone_building_blocks::{hunted, waits};
 use lightcone_sim::explored;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -1,6 +1,6 @@
 //! The worker's invariant, and a small system in which all schedules are searched.
 
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -21,11 +21,11 @@ mod job;
 mod messages;
 mod nodes;
 
-use lightcone_kit::client::Calls;
-use lightcone_kit::list::List;
-use lightcone_kit::tree::TreeSet;
-use lightcone_kit::waits;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::Calls;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::tree::TreeSet;
+use lightcone_building_blocks::waits;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::illustration::{Illustration, Kind, Replay};

@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::register::PATIENCE;
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::register::PATIENCE;
 use lightcone_sim::protocol::{Ctx, Event, call_words};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;

@@ -1,5 +1,5 @@
 use lightcone_explore::{Counterexample, Progress};
-use lightcone_kit::model::{Model, Question};
+use lightcone_building_blocks::model::{Model, Question};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;

@@ -1,8 +1,8 @@
 //! The client submits a whole transaction and waits for the result.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::txn::language::{self, Op};
-use lightcone_kit::txn::outcome::{AbortReason, Ret};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::txn::language::{self, Op};
+use lightcone_building_blocks::txn::outcome::{AbortReason, Ret};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 

@@ -1,9 +1,9 @@
 //! Display text for Calvin's nodes and messages.
 
 use itertools::Itertools;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Ret, listed};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::{Ret, listed};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{Status, View, Weight};
 

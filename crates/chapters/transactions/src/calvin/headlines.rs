@@ -2,9 +2,9 @@
 //!
 //! A transaction is named after its client.
 
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::Ret;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
 

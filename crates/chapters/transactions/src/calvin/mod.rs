@@ -26,15 +26,15 @@
 //! - Servers keep their items on disk, and need no checkpoints.
 
 use lightcone_consensus::multi;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::scenario::Scenario;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::asking::GroupMsg;

@@ -1,11 +1,11 @@
 //! The deterministic scheduler: a server's items, and the order in which it runs transactions.
 
 use itertools::Itertools;
-use lightcone_kit::list::List;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::language::{Op, Step};
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::language::{Op, Step};
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set, sort_by_key};
 

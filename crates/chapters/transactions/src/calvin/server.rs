@@ -3,13 +3,13 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::replicated::Record;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Key, Seen, Value};
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{AbortReason, Request, Ret, Txn, TxnOutcome};
-use lightcone_kit::txn::progress::{Next, Progress};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::replicated::Record;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Key, Seen, Value};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Request, Ret, Txn, TxnOutcome};
+use lightcone_building_blocks::txn::progress::{Next, Progress};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Protocol};
 

@@ -3,8 +3,8 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::{AbortReason, TxnOutcome};
+use lightcone_building_blocks::txn::items::Items;
+use lightcone_building_blocks::txn::outcome::{AbortReason, TxnOutcome};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::sorted::Map;

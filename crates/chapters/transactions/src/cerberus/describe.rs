@@ -1,7 +1,7 @@
 //! Display text for Cerberus's nodes and messages.
 
 use ecow::EcoString;
-use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_building_blocks::txn::outcome::{listed, shown};
 use lightcone_sim::pictures::{Item, Legend, Picture};
 use lightcone_sim::protocol::View;
 use lightcone_sim::sorted::Map;

@@ -2,7 +2,7 @@
 //!
 //! Clients declare the outcomes, because a server applies each request again when it replays its log.
 
-use lightcone_kit::txn::outcome::shown;
+use lightcone_building_blocks::txn::outcome::shown;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Rank};
 

@@ -21,15 +21,15 @@
 //! - One keeper holds all GVVs. This gives more than causal order: all transactions see the same sequence of states.
 
 use lightcone_consensus::multi;
-use lightcone_kit::waits;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::waits;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status, Weight};
-use lightcone_kit::txn::language::Op;
+use lightcone_building_blocks::txn::language::Op;
 use lightcone_sim::scenario::Scenario;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::asking::GroupMsg;
@@ -105,7 +105,7 @@ impl Protocol for Cerberus {
         opens_with: &["tidy"],
         ops: &["txn r ann1, r ann2", "txn w ann1 1", "txn r ann1, append ann2 7", "txn r ann*"],
         buttons: &["write ann1={n}", "read ann1, read ann2"],
-        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        spoken: lightcone_building_blocks::txn::SPOKEN_STEPS,
         legend: describe::LEGEND,
         ..Params::INFO
     };

@@ -4,9 +4,9 @@ use std::fmt;
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::outcome::shown;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::outcome::shown;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::stamp::version::VersionVector;

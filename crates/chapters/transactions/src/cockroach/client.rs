@@ -2,10 +2,10 @@
 //! this.
 
 use itertools::Itertools;
-use lightcone_kit::hybrid::Hybrid;
-use lightcone_kit::txn::items::{Items, Seen};
-use lightcone_kit::txn::outcome::{AbortReason, TxnOutcome};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::hybrid::Hybrid;
+use lightcone_building_blocks::txn::items::{Items, Seen};
+use lightcone_building_blocks::txn::outcome::{AbortReason, TxnOutcome};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::sorted::Map;

@@ -1,8 +1,8 @@
 //! Display text for CockroachDB's nodes and messages.
 
 use itertools::Itertools;
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::txn::outcome::{listed, shown};
 use lightcone_sim::pictures::{Form, Item, Legend, Picture};
 use lightcone_sim::protocol::View;
 

@@ -2,10 +2,10 @@
 //!
 //! A transaction is named after its client.
 
-use lightcone_kit::hybrid::Hybrid;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::outcome::{AbortReason, Txn};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::hybrid::Hybrid;
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::protocol::Rank;
 
 use super::Variant;

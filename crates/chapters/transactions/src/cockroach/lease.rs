@@ -3,9 +3,9 @@
 //! A leaseholder serves no read above its interval, and no write outside it. The intervals are in the range's log, and each starts
 //! where the last one ends. So no leaseholder writes below a read that an earlier one has served.
 
-use lightcone_kit::hybrid::Hybrid;
-use lightcone_kit::replicated::Record;
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::hybrid::Hybrid;
+use lightcone_building_blocks::replicated::Record;
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::time::Ns;
 
 use super::messages::Entry;

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_kit::hybrid::Hybrid;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::outcome::{AbortReason, Txn};
+use lightcone_building_blocks::hybrid::Hybrid;
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::LocalNs;

@@ -3,7 +3,7 @@
 //!
 //! - **Ranges** of items are each replicated by a group of servers with one log. The leaseholder answers clients. The
 //!   log is Multi-Paxos here, and Raft in the paper.
-//! - **Timestamps** come from hybrid logical clocks ([`lightcone_kit::hybrid`]) on clients and servers (§4.1). A
+//! - **Timestamps** come from hybrid logical clocks ([`lightcone_building_blocks::hybrid`]) on clients and servers (§4.1). A
 //!   transaction reads at its timestamp, and writes above all other reads and writes of the item (§3.3, `server.rs`).
 //! - **Leases** are disjoint intervals of timestamps (§4.3, `lease.rs`). So serializability needs no bound on clock
 //!   skew.
@@ -31,15 +31,15 @@
 //! - A server whose clock is far off keeps running. In the paper, it shuts down (§4.3).
 
 use lightcone_consensus::multi;
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status};
-use lightcone_kit::txn::language::Op;
+use lightcone_building_blocks::txn::language::Op;
 use lightcone_sim::scenario::Scenario;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::{self, Disk, Groups, scaffold};
@@ -128,7 +128,7 @@ impl Protocol for Cockroach {
         opens_with: &["tidy"],
         ops: groups::OPS,
         buttons: &["transfer 1 from x to y", "read x, read y"],
-        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        spoken: lightcone_building_blocks::txn::SPOKEN_STEPS,
         legend: describe::LEGEND,
         ..Params::INFO
     };

@@ -1,10 +1,10 @@
 //! The invariants of a run. Unlike a state, a monitor remembers every committed transaction.
 
 use itertools::Itertools;
-use lightcone_kit::hybrid::Hybrid;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{self, Items};
-use lightcone_kit::txn::outcome::Txn;
+use lightcone_building_blocks::hybrid::Hybrid;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{self, Items};
+use lightcone_building_blocks::txn::outcome::Txn;
 use lightcone_sim::explored;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};

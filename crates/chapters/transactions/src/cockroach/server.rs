@@ -1,11 +1,11 @@
 //! A replica of a range. The one that has the lease answers clients (§3).
 
 use itertools::Itertools;
-use lightcone_kit::hybrid::Hybrid;
-use lightcone_kit::replicated::Record;
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::outcome::{AbortReason, Txn};
+use lightcone_building_blocks::hybrid::Hybrid;
+use lightcone_building_blocks::replicated::Record;
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::{Map, Set};

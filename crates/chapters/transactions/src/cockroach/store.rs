@@ -1,10 +1,10 @@
 //! A range's replicated state: its items with all their versions, intents, and the records of transactions.
 
 use itertools::Itertools;
-use lightcone_kit::hybrid::Hybrid;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::outcome::Txn;
+use lightcone_building_blocks::hybrid::Hybrid;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::outcome::Txn;
 use lightcone_sim::sorted::Map;
 
 use super::lease::Interval;

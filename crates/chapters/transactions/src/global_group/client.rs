@@ -1,8 +1,8 @@
 //! A client sends its whole transaction to one shard, or to the global group.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{AbortReason, Ret};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Ret};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 

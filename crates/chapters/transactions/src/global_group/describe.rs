@@ -1,7 +1,7 @@
 //! Display text for this protocol's nodes and messages.
 
-use lightcone_kit::txn::outcome::listed;
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::txn::outcome::listed;
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{Status, View, Weight};
 

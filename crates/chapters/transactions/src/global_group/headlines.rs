@@ -2,10 +2,10 @@
 //!
 //! All servers of a group apply its log, but only the leader declares outcomes.
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Key, Seen, Value};
-use lightcone_kit::txn::outcome::Ret;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Key, Seen, Value};
+use lightcone_building_blocks::txn::outcome::Ret;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::protocol::{Ctx, Rank};
 
 use super::server::Server;

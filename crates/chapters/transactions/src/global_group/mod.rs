@@ -22,17 +22,17 @@
 //! - Read-only transactions take the same path as all others.
 
 use lightcone_consensus::multi;
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::waits;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::waits;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::explored::{Explored, Milestone};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::scenario::Scenario;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use lightcone_kit::replicated::Record;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Key, Seen, Value};
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::replicated::Record;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Key, Seen, Value};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;

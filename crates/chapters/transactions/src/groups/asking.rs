@@ -2,10 +2,10 @@
 
 use itertools::Itertools;
 use lightcone_consensus::multi;
-use lightcone_kit::client::Rotation;
-use lightcone_kit::replicated::command_words;
-use lightcone_kit::txn::outcome::Txn;
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::client::Rotation;
+use lightcone_building_blocks::replicated::command_words;
+use lightcone_building_blocks::txn::outcome::Txn;
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView, Protocol};
 use lightcone_sim::sorted::Map;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use lightcone_consensus::multi;
-use lightcone_kit::replicated::{Command, Index, Record};
-use lightcone_kit::synod::Ballot;
+use lightcone_building_blocks::replicated::{Command, Index, Record};
+use lightcone_building_blocks::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 
 use super::{Groups, TakesOffice, first_ballot};

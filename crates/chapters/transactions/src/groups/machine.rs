@@ -4,7 +4,7 @@ use std::fmt::{self, Debug, Display};
 use std::hash::Hash;
 
 use lightcone_consensus::multi;
-use lightcone_kit::replicated::Record;
+use lightcone_building_blocks::replicated::Record;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::sorted::Map;

@@ -14,12 +14,12 @@ use std::fmt;
 
 use itertools::Itertools;
 use lightcone_consensus::multi::{self, Multi, Role};
-use lightcone_kit::digest::digest;
-use lightcone_kit::replicated::{Command, Index, Record, command_text};
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::outcome::Txn;
-use lightcone_kit::waits;
+use lightcone_building_blocks::digest::digest;
+use lightcone_building_blocks::replicated::{Command, Index, Record, command_text};
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::txn::items::{Items, Key};
+use lightcone_building_blocks::txn::outcome::Txn;
+use lightcone_building_blocks::waits;
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::layer::InnerEffect;

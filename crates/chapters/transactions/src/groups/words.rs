@@ -3,7 +3,7 @@
 use std::hash::Hash;
 
 use lightcone_consensus::multi::{self, Multi};
-use lightcone_kit::replicated::command_words;
+use lightcone_building_blocks::replicated::command_words;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::layer::InnerEffect;
 use lightcone_sim::protocol::{Ctx, Effect, Protocol, Rank};

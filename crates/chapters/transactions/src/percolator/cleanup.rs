@@ -1,8 +1,8 @@
 //! Lock cleanup (§2.2): a client that is blocked by another transaction's lock looks up that transaction's outcome, and
 //! rolls the lock forward or back.
 
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::outcome::AbortReason;
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::txn::outcome::AbortReason;
 use lightcone_sim::protocol::Rank;
 
 use super::Variant;

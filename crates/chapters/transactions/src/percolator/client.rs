@@ -1,10 +1,10 @@
 //! A client runs and commits its transactions by itself (Figure 6).
 
 use itertools::Itertools;
-use lightcone_kit::client::{self, Calls};
-use lightcone_kit::txn::items::{Items, Key, Seen};
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{AbortReason, TxnOutcome};
+use lightcone_building_blocks::client::{self, Calls};
+use lightcone_building_blocks::txn::items::{Items, Key, Seen};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::{AbortReason, TxnOutcome};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 use lightcone_sim::sorted::Map;

@@ -1,7 +1,7 @@
 //! Display text for Percolator's nodes and messages.
 
-use lightcone_kit::txn::items::{Items, Key, Value};
-use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_building_blocks::txn::items::{Items, Key, Value};
+use lightcone_building_blocks::txn::outcome::{listed, shown};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};

@@ -1,9 +1,9 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::outcome::shown;
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::txn::outcome::shown;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -1,7 +1,7 @@
 //! Percolator's outcomes, and the sentences that explain its steps.
 
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::outcome::listed;
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::txn::outcome::listed;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Rank};
 

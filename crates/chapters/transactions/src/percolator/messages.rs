@@ -1,6 +1,6 @@
 //! Messages and timers.
 
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::LocalNs;
 

@@ -46,11 +46,11 @@ mod monitors;
 mod scenarios;
 mod tablet;
 
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::Ret;
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -171,7 +171,7 @@ impl Protocol for Percolator {
         opens_with: &["tidy"],
         ops: &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"],
         buttons: &["transfer 1 from x to y", "read x, read y"],
-        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        spoken: lightcone_building_blocks::txn::SPOKEN_STEPS,
         ..Params::INFO
     };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();

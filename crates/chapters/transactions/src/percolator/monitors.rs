@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_kit::tree::{TreeMap, TreeSet};
-use lightcone_kit::txn::items::{Key, Value};
+use lightcone_building_blocks::tree::{TreeMap, TreeSet};
+use lightcone_building_blocks::txn::items::{Key, Value};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 

@@ -1,8 +1,8 @@
 //! A server that stores items in three columns (§2.2). Each request is one transaction on one row of Bigtable.
 
-use lightcone_kit::list::List;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;

@@ -20,9 +20,9 @@ mod service;
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

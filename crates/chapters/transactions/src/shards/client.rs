@@ -1,9 +1,9 @@
 //! A client runs its transaction on one shard after another.
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{AbortReason, Request, Ret, TxnOutcome};
-use lightcone_kit::txn::progress::{Next, Progress};
+use lightcone_building_blocks::client::{Call, Calls};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Request, Ret, TxnOutcome};
+use lightcone_building_blocks::txn::progress::{Next, Progress};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 

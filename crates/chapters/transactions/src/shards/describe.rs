@@ -1,8 +1,8 @@
 //! Display text for this protocol's nodes and messages.
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Key, Value};
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Key, Value};
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::protocol::View;
 

@@ -16,15 +16,15 @@
 //! that way.
 
 use lightcone_consensus::multi;
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status, Weight};
-use lightcone_kit::txn::language::Op;
+use lightcone_building_blocks::txn::language::Op;
 use lightcone_sim::scenario::Scenario;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::asking::{GroupMsg, colour};

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key, Value};
-use lightcone_kit::txn::language::{Op, Step};
-use lightcone_kit::txn::outcome::{Request, shown};
-use lightcone_kit::txn::progress::{Next, Progress};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key, Value};
+use lightcone_building_blocks::txn::language::{Op, Step};
+use lightcone_building_blocks::txn::outcome::{Request, shown};
+use lightcone_building_blocks::txn::progress::{Next, Progress};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::protocol::{Ctx, Rank};
 
 use super::{Shards, Variant};

@@ -1,6 +1,6 @@
 //! Display text for this protocol's nodes and messages.
 
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};

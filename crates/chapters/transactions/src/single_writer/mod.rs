@@ -20,13 +20,13 @@
 
 use std::fmt;
 
-use lightcone_kit::hunted;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
-use lightcone_kit::txn::progress::Progress;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::Ret;
+use lightcone_building_blocks::txn::progress::Progress;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

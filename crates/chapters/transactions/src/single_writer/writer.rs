@@ -1,10 +1,10 @@
 //! The writer and its standbys.
 
-use lightcone_kit::list::List;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{AbortReason, Request, TxnOutcome};
-use lightcone_kit::txn::progress::{Next, Progress};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::txn::language::Op;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Request, TxnOutcome};
+use lightcone_building_blocks::txn::progress::{Next, Progress};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Rank};
 

@@ -2,10 +2,10 @@
 //! wide-area hop (§4.2.1).
 
 use itertools::Itertools;
-use lightcone_kit::readings::ms;
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::txn::items::{Items, Seen};
-use lightcone_kit::txn::outcome::TxnOutcome;
+use lightcone_building_blocks::readings::ms;
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::txn::items::{Items, Seen};
+use lightcone_building_blocks::txn::outcome::TxnOutcome;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;

@@ -1,9 +1,9 @@
 //! Display text for Spanner's nodes and messages.
 
 use itertools::Itertools;
-use lightcone_kit::readings::ms;
-use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_building_blocks::readings::ms;
+use lightcone_building_blocks::txn::items::Key;
+use lightcone_building_blocks::txn::outcome::{listed, shown};
 use lightcone_sim::pictures::{Form, Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{Status, View};
 

@@ -3,10 +3,10 @@
 //! A transaction is named after its client. Followers only replicate the log, so they declare no commits.
 
 use itertools::Itertools;
-use lightcone_kit::readings::ms;
-use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::{AbortReason, Txn};
-use lightcone_kit::words::JoinOr;
+use lightcone_building_blocks::readings::ms;
+use lightcone_building_blocks::txn::items::Items;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
+use lightcone_building_blocks::words::JoinOr;
 use lightcone_sim::protocol::Rank;
 
 use super::leader::{LOCKS_LOST, NEW_LEADER, NOT_PREPARED};

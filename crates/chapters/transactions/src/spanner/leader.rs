@@ -1,10 +1,10 @@
 //! A group's leader: locks items, gives timestamps, and coordinates transactions with other groups (§4.2.1).
 
 use itertools::Itertools;
-use lightcone_kit::readings::ms;
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::{AbortReason, Txn};
+use lightcone_building_blocks::readings::ms;
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::txn::items::Items;
+use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;

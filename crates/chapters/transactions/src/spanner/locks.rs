@@ -2,8 +2,8 @@
 //! waits for an older. This prevents deadlock.
 
 use itertools::Itertools;
-use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::Txn;
+use lightcone_building_blocks::txn::items::Items;
+use lightcone_building_blocks::txn::outcome::Txn;
 use lightcone_sim::sorted::Map;
 
 use super::messages::Age;

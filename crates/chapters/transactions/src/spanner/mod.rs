@@ -28,15 +28,15 @@
 //! - Directory moves and schema changes are left out.
 
 use lightcone_consensus::multi;
-use lightcone_kit::{hunted, waits};
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::{hunted, waits};
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status};
-use lightcone_kit::txn::language::Op;
+use lightcone_building_blocks::txn::language::Op;
 use lightcone_sim::scenario::Scenario;
-use lightcone_kit::txn::outcome::Ret;
+use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_sim::time::Ns;
 
 use crate::groups::{self, Disk, Groups, scaffold};
@@ -124,7 +124,7 @@ impl Protocol for Spanner {
         opens_with: &["tidy"],
         ops: groups::OPS,
         buttons: &["transfer 1 from x to y", "read x, read y"],
-        spoken: lightcone_kit::txn::SPOKEN_STEPS,
+        spoken: lightcone_building_blocks::txn::SPOKEN_STEPS,
         legend: describe::LEGEND,
         ..Params::INFO
     };

@@ -1,6 +1,6 @@
 //! The invariants that need the history of a run.
 
-use lightcone_kit::readings::{RealTime, ms};
+use lightcone_building_blocks::readings::{RealTime, ms};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::time::Ns;
 

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use lightcone_kit::replicated::Record;
-use lightcone_kit::synod::Ballot;
-use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::Txn;
+use lightcone_building_blocks::replicated::Record;
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_building_blocks::txn::items::Items;
+use lightcone_building_blocks::txn::outcome::Txn;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::{LocalNs, Ns};

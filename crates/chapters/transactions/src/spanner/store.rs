@@ -1,8 +1,8 @@
 //! A group's replicated state: all versions of its items, prepared transactions, and outcomes.
 
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::Txn;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::txn::items::Items;
+use lightcone_building_blocks::txn::outcome::Txn;
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Entry, Fate, Prepared, Timestamp};

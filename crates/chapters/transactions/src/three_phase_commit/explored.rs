@@ -2,7 +2,7 @@
 //! the protocol assumes.
 
 use itertools::Itertools;
-use lightcone_kit::declare::numbered;
+use lightcone_building_blocks::declare::numbered;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

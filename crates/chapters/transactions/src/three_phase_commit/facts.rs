@@ -2,7 +2,7 @@
 
 use std::hash::Hash;
 
-use lightcone_kit::words;
+use lightcone_building_blocks::words;
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

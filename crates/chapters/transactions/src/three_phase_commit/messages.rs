@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::client::Calls;
+use lightcone_building_blocks::client::Calls;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::{Map, Set};
 

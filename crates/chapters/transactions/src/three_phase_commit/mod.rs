@@ -28,9 +28,9 @@ mod messages;
 mod termination;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::hunted;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;

@@ -1,7 +1,7 @@
 //! The coordinator: collects votes, decides, and resends the decision until all participants acknowledge it (§7.4).
 
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::given::EARLIER_CALL;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;

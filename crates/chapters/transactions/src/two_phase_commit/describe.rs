@@ -1,9 +1,9 @@
 //! Two-phase commit: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};

@@ -1,7 +1,7 @@
 //! State invariants for the explorer: AC1 to AC3 of §7.3.
 
 use itertools::Itertools;
-use lightcone_kit::commit::Decision;
+use lightcone_building_blocks::commit::Decision;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;

@@ -1,7 +1,7 @@
 //! What the handlers report, and for each fact its lines of `rules.txt`, its sentence and its heading.
 
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::words;
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::words;
 use lightcone_sim::fact::{self, Count, Fact, Phrase};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

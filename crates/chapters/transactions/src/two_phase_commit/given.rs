@@ -3,7 +3,7 @@
 //! The processes have not crashed, so they do not recover: they go on from where their logs end. While the coordinator
 //! is undecided, the logged votes and the unanswered vote requests are on their way.
 
-use lightcone_kit::commit::{Decision, Vote};
+use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_sim::given::{Flaw, Given};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;

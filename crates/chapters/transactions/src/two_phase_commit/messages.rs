@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lightcone_kit::commit::{Decision, Vote};
+use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_sim::ids::{NodeId, OpId};
 
 

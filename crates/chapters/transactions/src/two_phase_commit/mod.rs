@@ -44,12 +44,12 @@
 //!
 //! Start with [`coordinator`] and [`participant`]. See also [`client`], [`messages`] and [`monitors`].
 
-use lightcone_kit::client::Caller;
-use lightcone_kit::commit::{Decision, Op};
-use lightcone_kit::hunted;
-use lightcone_kit::list::List;
-use lightcone_kit::tree::TreeMap;
-use lightcone_kit::{params, variants};
+use lightcone_building_blocks::client::Caller;
+use lightcone_building_blocks::commit::{Decision, Op};
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::list::List;
+use lightcone_building_blocks::tree::TreeMap;
+use lightcone_building_blocks::{params, variants};
 use lightcone_sim::call::{self, CallStatus};
 use lightcone_sim::given::{Flaw, Given};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};

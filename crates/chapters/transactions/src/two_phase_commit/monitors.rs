@@ -1,7 +1,7 @@
 //! Invariant monitors: AC1 to AC3 of §7.3.
 
 use itertools::Itertools;
-use lightcone_kit::commit::Decision;
+use lightcone_building_blocks::commit::Decision;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

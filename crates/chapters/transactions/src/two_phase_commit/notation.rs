@@ -1,6 +1,6 @@
 //! Reads a log as exams write it: `yes t1, commit t1`, `<ready T>` or `VOTE_COMMIT; GLOBAL_ABORT`.
 
-use lightcone_kit::commit::Decision;
+use lightcone_building_blocks::commit::Decision;
 use lightcone_sim::given::{EARLIER_CALL, expected, is_none};
 use lightcone_sim::ids::NodeId;
 

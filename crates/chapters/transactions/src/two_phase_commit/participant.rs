@@ -1,7 +1,7 @@
 //! The participant: does its work, votes, and carries out what is decided (§7.4).
 
-use lightcone_kit::commit::{Decision, Vote};
-use lightcone_kit::tree::TreeMap;
+use lightcone_building_blocks::commit::{Decision, Vote};
+use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;

@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use lightcone_consensus::raft::{Raft, Role};
-use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::{Index, Log, Term};
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::replicated::{Index, Log, Term};
 use lightcone_sim::ids::NodeId;
 
 use super::{entries, running};

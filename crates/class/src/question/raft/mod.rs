@@ -4,8 +4,8 @@ mod judge;
 
 use itertools::Itertools;
 use lightcone_consensus::raft::{self, AppendEntries, Appended, Msg, Raft, Role, State, Timer};
-use lightcone_kit::replicated::{Entry, Index, Log, command_text};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::replicated::{Entry, Index, Log, command_text};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::LogItem;
 use lightcone_sim::rules;

@@ -3,7 +3,7 @@
 //! Replace this example part by part. Say here what your protocol guarantees, and which paper it follows.
 //! Run its test with `cargo test -p lightcone-features -p lightcone-consensus --lib my_protocol`.
 
-use lightcone_kit::{declare::numbered, operations, params, variants, words::TextOr};
+use lightcone_building_blocks::{declare::numbered, operations, params, variants, words::TextOr};
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, monitors};
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};

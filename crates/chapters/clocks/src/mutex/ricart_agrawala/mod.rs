@@ -15,7 +15,7 @@
 mod facts;
 
 use itertools::Itertools;
-use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, MsgView, View};

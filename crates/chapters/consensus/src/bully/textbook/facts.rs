@@ -1,6 +1,6 @@
 //! The facts of the textbook's election, each with its lines of the card, its sentence and its heading.
 
-use lightcone_kit::words::servers;
+use lightcone_building_blocks::words::servers;
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

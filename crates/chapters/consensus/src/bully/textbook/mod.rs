@@ -22,8 +22,8 @@
 mod facts;
 mod messages;
 
-use lightcone_kit::hunted;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::hunted;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Hazards};

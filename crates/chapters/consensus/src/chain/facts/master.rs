@@ -1,6 +1,6 @@
 //! The master's facts.
 
-use lightcone_kit::register::Op;
+use lightcone_building_blocks::register::Op;
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Rank, call_words};

@@ -1,7 +1,7 @@
 //! A server's facts about its chain, and about updates.
 
 use itertools::Itertools;
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

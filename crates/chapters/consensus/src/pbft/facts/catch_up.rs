@@ -1,8 +1,8 @@
 //! The facts of restarts, checkpoints (§4.3) and retransmission.
 
 use itertools::Itertools;
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Command, Index};
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Command, Index};
 use lightcone_sim::fact::{Count, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

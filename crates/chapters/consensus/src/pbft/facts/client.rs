@@ -1,6 +1,6 @@
 //! The client's facts (§4.1).
 
-use lightcone_kit::replicated::{ApplyResult, Ret, Serial};
+use lightcone_building_blocks::replicated::{ApplyResult, Ret, Serial};
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Index, Request};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::replicated::{Index, Request};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::fact::{Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

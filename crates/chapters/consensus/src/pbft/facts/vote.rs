@@ -1,7 +1,7 @@
 //! The facts of the prepare and commit phases (§4.2).
 
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Command, Index};
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Command, Index};
 use lightcone_sim::fact::{Count, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -1,9 +1,9 @@
 //! The facts of candidates and voters.
 
 use itertools::Itertools;
-use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::Index;
-use lightcone_kit::words::{self, TextOr};
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::replicated::Index;
+use lightcone_building_blocks::words::{self, TextOr};
 use lightcone_sim::fact::{Fact, Phrase};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -1,6 +1,6 @@
 //! The facts of snapshots, and of the extensions from Ongaro's dissertation. The card leaves their rules out.
 
-use lightcone_kit::replicated::{Config, Index, Term};
+use lightcone_building_blocks::replicated::{Config, Index, Term};
 use lightcone_sim::fact::{Fact, Phrase};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

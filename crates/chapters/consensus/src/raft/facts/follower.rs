@@ -1,7 +1,7 @@
 //! The facts of a server that receives AppendEntries.
 
-use lightcone_kit::replicated::{Command, Entry, Index, Term, command_text};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::replicated::{Command, Entry, Index, Term, command_text};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::fact::{Fact, Phrase};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -1,6 +1,6 @@
 //! The facts of a leader that replicates and commits.
 
-use lightcone_kit::replicated::{Command, Index};
+use lightcone_building_blocks::replicated::{Command, Index};
 use lightcone_sim::fact::{Fact, Phrase};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -9,8 +9,8 @@ mod leader;
 mod server;
 
 use itertools::Itertools;
-use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::{Command, Config, Entry, Index, Log};
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::replicated::{Command, Config, Entry, Index, Log};
 use lightcone_sim::fact::{self, Count, Phrase};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

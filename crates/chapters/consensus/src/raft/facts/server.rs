@@ -1,6 +1,6 @@
 //! The facts of a server in any role: boots, terms, requests and their execution.
 
-use lightcone_kit::replicated::{ApplyResult, Index, Request, Term};
+use lightcone_building_blocks::replicated::{ApplyResult, Index, Request, Term};
 use lightcone_sim::fact::{Fact, Phrase};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

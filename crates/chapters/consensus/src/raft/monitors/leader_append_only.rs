@@ -1,7 +1,7 @@
 //! **Leader Append-Only**: a leader never overwrites or deletes entries in its log; it only appends new entries (§5.3).
 
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::Index;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::Index;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 

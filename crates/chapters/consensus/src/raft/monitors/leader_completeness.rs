@@ -1,9 +1,9 @@
 //! **Leader Completeness**: if a log entry is committed in a given term, then that entry will be present in the logs of
 //! the leaders for all higher-numbered terms (§5.4).
 
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Entry, Index, Log, Term, command_text};
-use lightcone_kit::stack::Stack;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Entry, Index, Log, Term, command_text};
+use lightcone_building_blocks::stack::Stack;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

@@ -1,9 +1,9 @@
 //! **Log Matching**: if two logs contain an entry with the same index and term, then the logs are identical in all
 //! entries up through the given index (§5.3).
 
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Index, Log, Term};
-use lightcone_kit::stack::Stack;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Index, Log, Term};
+use lightcone_building_blocks::stack::Stack;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

@@ -1,6 +1,6 @@
 //! Checks that, with PreVote, a server only enters terms that a candidate has started (dissertation, §9.6).
 
-use lightcone_kit::replicated::Term;
+use lightcone_building_blocks::replicated::Term;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Set;
 

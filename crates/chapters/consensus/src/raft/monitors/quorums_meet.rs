@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::quorum::Vote;
-use lightcone_kit::replicated::{Index, Members, Term};
+use lightcone_building_blocks::quorum::Vote;
+use lightcone_building_blocks::replicated::{Index, Members, Term};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Set;

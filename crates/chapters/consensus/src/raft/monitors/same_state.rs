@@ -1,8 +1,8 @@
 //! Checks that a snapshot is equivalent to the log that it replaces (§7). Two servers that have applied the same log
 //! must hold the same keys and values, whether or not they started from a snapshot.
 
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Index, Machine};
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Index, Machine};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

@@ -1,8 +1,8 @@
 //! Finds split votes for the story (§5.2). No candidate can tell one from lost messages.
 
 use itertools::Itertools;
-use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::Term;
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::replicated::Term;
 use lightcone_sim::fact::Phrase;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Report, Seen};

@@ -1,7 +1,7 @@
 //! Checks that a read that bypasses the log sees every operation that completed before the read began (dissertation,
 //! §6.4).
 
-use lightcone_kit::replicated::{Command, Index, Serial};
+use lightcone_building_blocks::replicated::{Command, Index, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};

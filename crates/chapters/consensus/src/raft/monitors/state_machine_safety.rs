@@ -1,9 +1,9 @@
 //! **State Machine Safety**: if a server has applied a log entry at a given index to its state machine, no other server
 //! will ever apply a different log entry for the same index (§5.4.3).
 
-use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Entry, Index, command_text};
-use lightcone_kit::stack::Stack;
+use lightcone_building_blocks::digest::Digest;
+use lightcone_building_blocks::replicated::{Entry, Index, command_text};
+use lightcone_building_blocks::stack::Stack;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 

@@ -1,6 +1,6 @@
 //! The client's facts (§4).
 
-use lightcone_kit::replicated::Serial;
+use lightcone_building_blocks::replicated::Serial;
 use lightcone_sim::fact::{Fact, Teller};
 use lightcone_sim::ids::NodeId;
 

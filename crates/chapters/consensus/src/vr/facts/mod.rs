@@ -9,8 +9,8 @@ mod transfer;
 mod view_change;
 
 use itertools::Itertools;
-use lightcone_kit::quorum::majority;
-use lightcone_kit::replicated::{Entry, Index, Log};
+use lightcone_building_blocks::quorum::majority;
+use lightcone_building_blocks::replicated::{Entry, Index, Log};
 use lightcone_sim::fact::{Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 

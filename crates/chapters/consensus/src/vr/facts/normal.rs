@@ -1,7 +1,7 @@
 //! The facts of normal operation (§4.1).
 
-use lightcone_kit::replicated::{Command, Entry, Index, Request};
-use lightcone_kit::words::TextOr;
+use lightcone_building_blocks::replicated::{Command, Entry, Index, Request};
+use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

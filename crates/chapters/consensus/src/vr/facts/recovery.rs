@@ -1,6 +1,6 @@
 //! The facts of recovery (§4.3) and of restart counts.
 
-use lightcone_kit::replicated::Log;
+use lightcone_building_blocks::replicated::Log;
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -1,6 +1,6 @@
 //! The facts of state transfer (§5.2).
 
-use lightcone_kit::replicated::{Entry, Index, Log};
+use lightcone_building_blocks::replicated::{Entry, Index, Log};
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

@@ -1,6 +1,6 @@
 //! The facts of a view change (§4.2).
 
-use lightcone_kit::replicated::{Index, Log};
+use lightcone_building_blocks::replicated::{Index, Log};
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;

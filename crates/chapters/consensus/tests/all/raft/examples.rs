@@ -2,7 +2,7 @@
 
 use lightcone_sim::Protocol;
 use lightcone_consensus::raft::Raft;
-use lightcone_kit::replicated::Index;
+use lightcone_building_blocks::replicated::Index;
 use lightcone_sim::time::Ns;
 
 use super::stage::*;

@@ -3,7 +3,7 @@
 
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
 use lightcone_consensus::raft::{Params, Variant};
-use lightcone_kit::replicated::Index;
+use lightcone_building_blocks::replicated::Index;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};

@@ -1,5 +1,5 @@
 use lightcone_consensus::raft::Raft;
-use lightcone_kit::replicated::{Index, Term};
+use lightcone_building_blocks::replicated::{Index, Term};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::numbers::Gauge;
 use lightcone_sim::order::Key;

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use lightcone_consensus::raft::{Msg, Params, Raft, Role, Timer};
-use lightcone_kit::replicated::{Command as Entered, Index};
+use lightcone_building_blocks::replicated::{Command as Entered, Index};
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::protocol::Status;
 use lightcone_sim::run::Run;

@@ -1,6 +1,6 @@
 //! Tests of log compaction (§7).
 
-use lightcone_kit::replicated::Index;
+use lightcone_building_blocks::replicated::Index;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 

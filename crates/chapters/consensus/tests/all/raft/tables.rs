@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use lightcone_kit::quorum::{self, Vote};
-use lightcone_kit::replicated::{Change, Config, Refused};
+use lightcone_building_blocks::quorum::{self, Vote};
+use lightcone_building_blocks::replicated::{Change, Config, Refused};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 

@@ -1,7 +1,7 @@
 //! The coordinator's facts: quorums, stand-ins and read repair.
 
-use lightcone_kit::register::Op;
-use lightcone_kit::words;
+use lightcone_building_blocks::register::Op;
+use lightcone_building_blocks::words;
 use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Rank, call_words};

@@ -2,7 +2,7 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_kit::readings::ms;
+use lightcone_building_blocks::readings::ms;
 use lightcone_sim::fact::{Fact, Phrase, Teller};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
