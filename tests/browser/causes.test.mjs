@@ -103,7 +103,7 @@ test("an unexpected answer stands beside its run until the program changes, and 
 test("a hunt's failure opens as a story, at the server that answers", async (t) => {
   const { page, shot } = await open(t, { url: "#own", ...DESK });
   await page.getByRole("button", { name: "All messages" }).click();
-  await fail(page, readFileSync(join(root, "crates/own/programs/start.js"), "utf8"), "Try to break it");
+  await fail(page, readFileSync(join(root, "crates/inputs/javascript/programs/start.js"), "utf8"), "Try to break it");
   await page.getByText(/First sign, at .* answers c\d's “get x”/).waitFor();
   await lit(page, 'onCall("get"');
   await tab(page, "Run").click();

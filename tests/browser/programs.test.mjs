@@ -15,7 +15,7 @@ import { sideways, violations } from "./sight.mjs";
 turnStoryOff();
 
 const read = (path) => readFileSync(join(root, "crates", path), "utf8");
-const ABD = read("own/programs/abd.js");
+const ABD = read("inputs/javascript/programs/abd.js");
 const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
 
 const tab = (page, name) => page.getByRole("tab", { name, exact: true });

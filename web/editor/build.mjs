@@ -9,7 +9,7 @@ import { build } from "esbuild";
 
 const [scriptPath, licencesPath] = argv.slice(2);
 
-const api = readFileSync("../../crates/own/programs/api.d.ts", "utf8");
+const api = readFileSync("../../crates/inputs/javascript/programs/api.d.ts", "utf8");
 const declarations = [...api.matchAll(/^declare (?:const|function) ((\w+).*?);?$/gm)];
 
 const { outputFiles, metafile } = await build({

@@ -1,2 +1,2 @@
-/** The names in crates/own/programs/api.d.ts. build.mjs defines this. */
+/** The names in crates/inputs/javascript/programs/api.d.ts. build.mjs defines this. */
 declare const DECLARATIONS: { name: string; signature: string }[];

@@ -211,7 +211,7 @@ pub(crate) fn is_program(file: &str) -> bool {
     }
     let mut head = [0; 128];
     let len = File::open(file).and_then(|mut file| file.read(&mut head)).unwrap_or(0);
-    lightcone_protocols::own::is_program_file(
+    lightcone_protocols::javascript::is_program_file(
         file,
         &lightcone_decode::text(&head[..len]).unwrap_or_default().text,
     )

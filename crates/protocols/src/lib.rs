@@ -19,7 +19,7 @@ pub use lightcone_consensus as consensus;
 pub use lightcone_consistency as consistency;
 pub use lightcone_building_blocks as building_blocks;
 pub use lightcone_nodes as nodes;
-pub use lightcone_own as own;
+pub use lightcone_javascript as javascript;
 pub use lightcone_patterns as patterns;
 pub use lightcone_production as production;
 pub use lightcone_reference as reference;
@@ -41,7 +41,7 @@ macro_rules! of_all_chapters {
             patterns::$list(),
             production::$list(),
             reference::$list(),
-            own::$list(),
+            javascript::$list(),
         ]
         .concat()
     };

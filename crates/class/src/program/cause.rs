@@ -88,7 +88,7 @@ fn violation(session: &dyn Session) -> Option<Sign> {
     let violations = session.trace().violations();
     let is_sound = |monitor| {
         let mut own = violations.iter().filter(|violation| violation.monitor == monitor);
-        own.next().is_some_and(|first| first.event.index > 1 && !lightcone_own::is_property_error(first))
+        own.next().is_some_and(|first| first.event.index > 1 && !lightcone_javascript::is_property_error(first))
     };
     let first = violations.iter().find(|it| !it.event.node.is_client() && is_sound(it.monitor))?;
 

@@ -102,7 +102,7 @@ pub struct Mistake {
 
 /// Whether two texts are the same program but for comments and layout. They need not run.
 pub fn is_same_program(one: &str, other: &str) -> bool {
-    code_lines(one).eq(code_lines(other)) || lightcone_own::has_same_syntax(one, other)
+    code_lines(one).eq(code_lines(other)) || lightcone_javascript::has_same_syntax(one, other)
 }
 
 /// Skips lines of comments, such as the task and the mark that `lightcone program start` adds.

@@ -124,7 +124,7 @@ pub(super) fn run(
             let problem = problem(exercise, entry)?;
             let source = read(file)?;
             let [_, rules, ..] = problem.files_for_students();
-            for warning in lightcone_protocols::own::warnings(&source, &rules) {
+            for warning in lightcone_protocols::javascript::warnings(&source, &rules) {
                 writeln!(
                     streams.err,
                     "Warning: {}: line {}: {}",
@@ -155,7 +155,7 @@ pub(super) fn run(
             let source = read(file)?;
             (entry.start)(program::scenario(entry, &source))
                 .map_err(|bad| Failure::from(bad).about(file.display()))?;
-            out.write_all(lightcone_protocols::own::for_maelstrom(&source).as_bytes())?;
+            out.write_all(lightcone_protocols::javascript::for_maelstrom(&source).as_bytes())?;
         }
     }
     Ok(Code::Fine)

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::common::{Printed, lightcone};
 
 const SCRIPT: &str = "//sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=\nbegin();";
-const STORE: &str = include_str!("../../../own/programs/start.js");
+const STORE: &str = include_str!("../../../inputs/javascript/programs/start.js");
 const WEEK: &str = "assignment 2\ntitle Week 3\nexercise lamport points 2\n";
 
 /// An empty folder for one test.

@@ -2,8 +2,8 @@
 
 use crate::common::{TempFile, lightcone, printed};
 
-const ABD: &str = include_str!("../../../own/programs/abd.js");
-const PAXOS: &str = include_str!("../../../own/programs/paxos.js");
+const ABD: &str = include_str!("../../../inputs/javascript/programs/abd.js");
+const PAXOS: &str = include_str!("../../../inputs/javascript/programs/paxos.js");
 const POLL: &str = r#"setTimer("poll", 0); onTimer("poll", () => setTimer("poll", 0));"#;
 const RELAY: &str =
     r#"protocol({ servers: 9 }); send(peers, "Tell", {}); on("Tell", () => send(peers, "Tell", {}));"#;
@@ -171,7 +171,7 @@ fn the_file_of_an_exercise_is_hunted_by_its_rules() {
 #[test]
 #[ignore = "heavy"]
 fn heavy_the_broadcast_example_passes_maelstrom_under_partitions() {
-    let source = TempFile::new("gossip.js", include_str!("../../../own/programs/broadcast.js"));
+    let source = TempFile::new("gossip.js", include_str!("../../../inputs/javascript/programs/broadcast.js"));
     let node = TempFile::new("gossip-node.js", &printed(&["program", "maelstrom", source.path()]));
     let flags = "maelstrom test -w broadcast --node-count 3 --rate 10 --time-limit 3 --nemesis partition \
         --nemesis-interval 1 --timeout 120 --init-timeout 120 --bin node";

@@ -77,7 +77,7 @@ pub fn askable(protocol: &str) -> Option<Capabilities> {
 /// declares.
 pub fn askable_in(scenario: &Scenario) -> Option<Capabilities> {
     let usual = askable(&scenario.protocol)?;
-    let own = program::source(scenario).map(|_| crate::own::capabilities(scenario));
+    let own = program::source(scenario).map(|_| crate::javascript::capabilities(scenario));
     Some(own.map_or(usual, |(properties, has_object)| Capabilities { properties, has_object, ..usual }))
 }
 
@@ -196,7 +196,7 @@ fn query(scenario: &Scenario, question: &RunQuestion, is_synchronous: bool) -> R
     let start = question.at.map(|at| AnyStart::of(model.runs(), scenario, at)).transpose()?;
     let properties = askable_in(scenario).map_or(of_runs.properties, |it| it.properties);
     let setup = setup(scenario, question, properties, start.as_ref().map_or(&[], AnyStart::asking));
-    let narrowed = program::source(scenario).map(crate::own::assumptions);
+    let narrowed = program::source(scenario).map(crate::javascript::assumptions);
     let query = Setup { is_synchronous, ..setup }.query(model, start, narrowed)?;
     Ok(Query { assumed: assumed(question, query.assumed), ..query })
 }

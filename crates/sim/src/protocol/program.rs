@@ -1,4 +1,4 @@
-//! The protocol name and parameter names of a scenario that holds a program's source text. The crate `lightcone-own`
+//! The protocol name and parameter names of a scenario that holds a program's source text. The crate `lightcone-javascript`
 //! runs the program.
 
 use crate::registry::ProtocolEntry;

@@ -40,7 +40,7 @@ fn why(session: &dyn Session, story: &Story, subject: Subject, now: Key) -> Answ
 
 pub fn faulty_runs() -> impl Iterator<Item = Box<dyn Session>> {
     let own = find(program::NAME).expect("the protocol of programs");
-    let source = include_str!("../../../../crates/own/programs/abd-await.js");
+    let source = include_str!("../../../../crates/inputs/javascript/programs/abd-await.js");
     let taught = ["raft", "paxos", "2pc", "3pc", "abd", "vr", "multi_paxos"]
         .into_iter()
         .filter_map(find)

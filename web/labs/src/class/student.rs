@@ -6,7 +6,7 @@ use lightcone_class::program::Problem;
 use lightcone_class::puzzle::key;
 use lightcone_class::question::Question;
 use lightcone_class::{Assignment, Grader, HandIn, Item, Mark, PartScore, Points, Subject, tidy};
-use lightcone_protocols::own::{Warning, syntax_error};
+use lightcone_protocols::javascript::{Warning, syntax_error};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;

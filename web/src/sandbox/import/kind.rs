@@ -28,7 +28,7 @@ pub enum Kind {
 pub fn kind(name: &str, head: &str, text: &str) -> Kind {
     let name = name.trim_end_matches(".gz");
     match import::Kind::of(head) {
-        _ if lightcone_protocols::own::is_program_file(name, head) => Kind::Program,
+        _ if lightcone_protocols::javascript::is_program_file(name, head) => Kind::Program,
         _ if lightcone_lectures::is_lecture(name, head) => Kind::Lecture,
         Some(_) if lightcone_sketch::is_surely_sketch(name, text) => Kind::Sketch,
         Some(import::Kind::ShiViz) => Kind::Log,

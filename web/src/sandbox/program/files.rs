@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::file::Blob;
 use lightcone_class::program::{NAMES, Problem};
-use lightcone_protocols::own::for_maelstrom;
+use lightcone_protocols::javascript::for_maelstrom;
 use lightcone_sim::program;
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_protocols::own::last_change;
+use lightcone_protocols::javascript::last_change;
 use lightcone_sim::ids::{EventId, NodeId};
 use yew::prelude::*;
 

@@ -6,7 +6,7 @@ mod rich;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use lightcone_protocols::own::{Warning, syntax_error, warnings};
+use lightcone_protocols::javascript::{Warning, syntax_error, warnings};
 use lightcone_sim::program::RULES;
 use yew::prelude::*;
 

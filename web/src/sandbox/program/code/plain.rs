@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::utils::document;
 use js_sys::{Function, Reflect};
-use lightcone_protocols::own::{Style, styles};
+use lightcone_protocols::javascript::{Style, styles};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;

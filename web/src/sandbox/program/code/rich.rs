@@ -3,7 +3,7 @@
 use gloo::events::EventListener;
 use gloo::utils::document;
 use js_sys::{Reflect, global};
-use lightcone_protocols::own::Warning;
+use lightcone_protocols::javascript::Warning;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 use web_sys::{CustomEvent, Element};

@@ -1,7 +1,7 @@
 //! `reportApplied`, in runs and in the explorer.
 
 use lightcone_explore::{Assumptions, Budgets, Limits, Network, Progress, Search, Space, Watched};
-use lightcone_own::Own;
+use lightcone_javascript::Own;
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate;
 use serde_json::json;

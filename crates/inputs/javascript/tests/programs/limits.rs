@@ -163,7 +163,7 @@ fn sweep_mutated_programs_run_or_are_refused() {
             }
         }
         let source = pieces.concat();
-        assert!(!lightcone_own::styles(&source).is_empty());
+        assert!(!lightcone_javascript::styles(&source).is_empty());
         let Ok(mut run) = (entry().start)(scenario(&source)) else { continue };
         run.run_until(Ns::s(1), 300);
         let end = Key::end_of(run.trace().reached());

@@ -2,7 +2,7 @@
 
 use lightcone_explore::{Budgets, Network, Progress, Watched};
 use lightcone_building_blocks::model::{Exploring, Searched, Setup};
-use lightcone_own::Own;
+use lightcone_javascript::Own;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::cut;
@@ -147,7 +147,7 @@ fn explore(source: &str, calls: &[&[&str]], property: &str) -> (Progress, Box<dy
         budgets: Budgets { timers: Some(1), ..Budgets::default() },
         calls: calls.iter().map(|calls| calls.iter().map(|&call| call.to_owned()).collect()).collect(),
         watched: Watched::Only(property.to_owned()),
-        properties: lightcone_own::capabilities(&base).0,
+        properties: lightcone_javascript::capabilities(&base).0,
         idle_waits: false,
         ticks: None,
         is_synchronous: false,
@@ -175,7 +175,7 @@ fn the_explorer_tries_four_random_values_and_forgets_dead_variables() {
     let states = |end: &str| {
         let source =
             format!("onCall('go', async () => {{ const r = Math.random(); await sleep(r * 100); {end} }});");
-        assert!(lightcone_own::assumptions(&source).contains("Math.random"));
+        assert!(lightcone_javascript::assumptions(&source).contains("Math.random"));
         let (progress, search) = explore(&source, &[&["go"]], "no exception");
         (progress == Progress::All).then(|| search.report().distinct)
     };
@@ -207,5 +207,5 @@ fn requests_and_timeouts_work_in_the_export_for_maelstrom() {
     let source = format!(
         "{ABD_AWAIT} onCall('echo', async (call) => {{ rpc('C', 'Query', {{}}, 1); await sleep(20); reply(call); }});"
     );
-    assert_eq!(node(network, &lightcone_own::for_maelstrom(&source)), "42");
+    assert_eq!(node(network, &lightcone_javascript::for_maelstrom(&source)), "42");
 }

@@ -1,6 +1,6 @@
 //! From a variable to the event and the line that last changed it.
 
-use lightcone_own::last_change;
+use lightcone_javascript::last_change;
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use lightcone_story::A;

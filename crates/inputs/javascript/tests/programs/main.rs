@@ -24,7 +24,7 @@ const PAXOS: &str = include_str!("../../programs/paxos.js");
 const START: &str = include_str!("../../programs/start.js");
 
 fn entry() -> ProtocolEntry {
-    lightcone_own::protocols()[0].entry
+    lightcone_javascript::protocols()[0].entry
 }
 
 fn scenario(source: &str) -> Scenario {

@@ -644,7 +644,7 @@ fn a_message_keeps_its_shape_in_the_export_for_maelstrom() {
         on("Same", () => {});"#;
     assert_eq!(crate::complaint(source), "");
 
-    let export = lightcone_own::for_maelstrom(source);
+    let export = lightcone_javascript::for_maelstrom(source);
     let init = json!({ "src": "c1", "body": { "type": "init", "node_id": "n1", "node_ids": ["n1"] } });
     let sent = node(&export, &format!("{init}\n"));
     let answered = node(&export, &format!("{init}\n{}\n", sent.lines().next().unwrap()));
