@@ -15,7 +15,7 @@ import { at, lab, LAPTOP, PHONE, sandboxOf, verdict, wholeStep } from "./in-labs
 const STILL = { reducedMotion: "reduce" };
 
 /** @type {(name: string) => string} */
-const released = (name) => readFileSync(join(root, "crates", "class", "tests", "all", "released", name), "utf8");
+const released = (name) => readFileSync(join(root, "crates", "course", "exercises", "tests", "all", "released", name), "utf8");
 
 /** The numbers and texts of the choices. @type {(page: Page) => Promise<string[]>} */
 const choices = (page) => page.locator(".choice").allTextContents();

@@ -15,7 +15,7 @@ import { sideways, violations } from "./sight.mjs";
 turnStoryOff();
 
 const WEEK = "assignment 2\ntitle Week 6\nexercise cut points 1.5\nprogram tickets points 20\n";
-const TEMPLATE = new URL("../../crates/class/programs/template/", import.meta.url);
+const TEMPLATE = new URL("../../crates/course/exercises/programs/template/", import.meta.url);
 const SOLUTION = readFileSync(new URL("solution.js", TEMPLATE), "utf8");
 /** Passes only the first part. */
 const FORGETFUL = SOLUTION.replace("durable", "");

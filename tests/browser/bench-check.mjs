@@ -10,7 +10,7 @@ import { fresh } from "./bench-inputs.mjs";
 import { browser, root, stop } from "./browser.mjs";
 import { setProgram } from "./program-hands.mjs";
 
-const SOLUTION = readFileSync(join(root, "crates/class/programs/raft/solution.js"), "utf8");
+const SOLUTION = readFileSync(join(root, "crates/course/exercises/programs/raft/solution.js"), "utf8");
 
 const { values: device, positionals: addresses } = parseArgs({
   options: { cores: { type: "string" }, phone: { type: "boolean" } },

@@ -17,7 +17,7 @@ const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: "dark" };
 
 const NO_WRITE_BACK = join(root, "tests/inputs/mistakes/abd-no-write-back.js");
 
-const solution = (name) => readFileSync(join(root, "crates/class/programs", name, "solution.js"), "utf8");
+const solution = (name) => readFileSync(join(root, "crates/course/exercises/programs", name, "solution.js"), "utf8");
 const TRUNCATING = solution("raft").replace("let index = m.prev;", "let index = m.prev;\n  disk.log.length = index;");
 
 const button = (page, name) => page.locator(".program, .bench").getByRole("button", { name, exact: true });

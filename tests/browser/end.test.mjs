@@ -13,7 +13,7 @@ import { atStep, LAPTOP, names, sandboxOf } from "./in-labs.mjs";
 /** @typedef {import("playwright-core").Page} Page */
 
 const OPTIONS = { viewport: LAPTOP, context: { reducedMotion: "reduce" } };
-const RELEASED = join(root, "crates", "class", "tests", "all", "released");
+const RELEASED = join(root, "crates", "course", "exercises", "tests", "all", "released");
 /** A review day that never comes. */
 const NEVER = 99_999;
 

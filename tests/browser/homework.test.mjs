@@ -165,7 +165,7 @@ test("a link that was cut short opens no homework", async (t) => {
 
 test("a puzzle that cannot open gets an error, and no link", async (t) => {
   const { page } = await open(t, { url: "labs/#homework", viewport: DESK });
-  const puzzle = readFileSync(new URL("../../crates/class/puzzles/two-leaders.moves", import.meta.url), "utf8");
+  const puzzle = readFileSync(new URL("../../crates/course/exercises/puzzles/two-leaders.moves", import.meta.url), "utf8");
   const week = `assignment 2\ntitle T\npuzzle mine\nfile mine.moves\n${puzzle.replace(/^/gm, "| ")}`;
   const text = page.getByLabel("Text of the homework", { exact: true });
 

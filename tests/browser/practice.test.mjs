@@ -1,4 +1,4 @@
-// Questions on protocols, for a student and for a class. crates/class/tests/all/questions checks their answers.
+// Questions on protocols, for a student and for a class. crates/course/exercises/tests/all/questions checks their answers.
 
 import assert from "node:assert/strict";
 import test from "node:test";

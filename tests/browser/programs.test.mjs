@@ -74,7 +74,7 @@ test("a student fails an exercise, solves it, and is graded", async (t) => {
   await editor.getByRole("button", { name: "Check", exact: true }).click();
   await editor.locator(".program-report .wrong", { hasText: "In the scenario" }).waitFor();
   await screenshot(editor, "program-exercise");
-  await setProgram(editor, read("class/programs/counter/solution.js"));
+  await setProgram(editor, read("course/exercises/programs/counter/solution.js"));
   await editor.getByText("Before your last change").waitFor();
   await editor.getByRole("button", { name: "Check", exact: true }).click();
   await editor.getByText(/^Passed\. .* no proof/).waitFor({ timeout: 180_000 });
@@ -85,8 +85,8 @@ test("a student fails an exercise, solves it, and is graded", async (t) => {
   await page.getByText("goes into the hand-in. The last Check passed.").waitFor();
   const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Hand in" }).click()]);
   const ada = JSON.parse(readFileSync(await file.path(), "utf8"));
-  assert.deepEqual(ada.answers["program counter"], [read("class/programs/counter/solution.js")]);
-  const bob = { ...ada, name: "Bob", answers: { "program counter": [`// Bob\n${read("class/programs/counter/start.js")}`] } };
+  assert.deepEqual(ada.answers["program counter"], [read("course/exercises/programs/counter/solution.js")]);
+  const bob = { ...ada, name: "Bob", answers: { "program counter": [`// Bob\n${read("course/exercises/programs/counter/start.js")}`] } };
   await drop(page, [["bob.json", JSON.stringify(bob)]]);
   const cell = page.getByRole("link", { name: /Bob.*In the scenario/ });
   await cell.waitFor();
@@ -209,7 +209,7 @@ test("a saved exercise opens as that exercise, beside the kept attempt", async (
   await button(page, "Open the kept text").click();
   await hasProgram(page, `${start}// saved`);
 
-  await drop(page, "abd (1).js", read("class/programs/abd/start.js"));
+  await drop(page, "abd (1).js", read("course/exercises/programs/abd/start.js"));
   await page.locator(".program-task h2", { hasText: /ABD|register/ }).waitFor();
 });
 

@@ -16,7 +16,7 @@ turnStoryOff();
 
 const DESK = { viewport: { width: 1280, height: 720 }, story: true, context: { permissions: ["clipboard-read", "clipboard-write"] } };
 
-const SOLUTION = readFileSync(join(root, "crates/class/programs/counter/solution.js"), "utf8");
+const SOLUTION = readFileSync(join(root, "crates/course/exercises/programs/counter/solution.js"), "utf8");
 /** Answers before it writes. No named scenario has a crash between the two. */
 const HASTY = SOLUTION.replace("  reply(call);\n", "").replace("(call, amount) => {", "$&\n  reply(call);");
 

@@ -26,7 +26,7 @@ const HARMLESS = [
   ...["copied", "generation", "count", "count.forgotten", "replaced", "persistence.asked", "lecture.notes", "labs.origin"].map((key) => `${SITE}lightcone.${key}`),
 ];
 
-const template = (file) => readFileSync(join(root, "crates/class/programs/template", file), "utf8");
+const template = (file) => readFileSync(join(root, "crates/course/exercises/programs/template", file), "utf8");
 const block = (path, text) => `\nfile ${path}\n${text.trimEnd().replace(/^/gm, "| ")}\n`;
 
 /** A homework with the lecturer's own exercise `tickets`, whose solution holds the word SECRET. */

@@ -1,4 +1,4 @@
-// Questions with a picture or a typed answer. crates/class/tests/all/questions checks their keys.
+// Questions with a picture or a typed answer. crates/course/exercises/tests/all/questions checks their keys.
 
 import assert from "node:assert/strict";
 import test from "node:test";

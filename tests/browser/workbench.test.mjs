@@ -17,7 +17,7 @@ const DESK = { viewport: { width: 1280, height: 720 }, story: true };
 const PHONE = { viewport: { width: 390, height: 844 }, story: true };
 const CHECKED = { timeout: 180_000 };
 
-const read = (path) => readFileSync(join(root, "crates/class/programs", path), "utf8");
+const read = (path) => readFileSync(join(root, "crates/course/exercises/programs", path), "utf8");
 const tab = (page, name) => page.getByRole("tab", { name, exact: true });
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const row = (page, result, hasText) => page.locator(`.check-row[data-result="${result}"]:visible`, { hasText });

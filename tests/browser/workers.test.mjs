@@ -17,7 +17,7 @@ const DESK = { viewport: { width: 1280, height: 720 }, story: true };
 const CHECKED = { timeout: 180_000 };
 const IN_CHROMIUM = { skip: inFirefox && "only Chromium's driver lists a page's workers" };
 
-const read = (path) => readFileSync(join(root, "crates/class/programs", path), "utf8");
+const read = (path) => readFileSync(join(root, "crates/course/exercises/programs", path), "utf8");
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const report = (page, hasText) => page.locator(".program-report", { hasText });
 const hasWorkers = (page, count) => until(() => page.workers().length === count, `${count} workers`);

@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use lightcone_class::program::Problem;
+use lightcone_exercises::program::Problem;
 use lightcone_decode::Text;
 use lightcone_formats::import::{Kind, foreign};
 use lightcone_formats::link::picture::{from_picture, is_picture};

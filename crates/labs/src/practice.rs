@@ -1,4 +1,4 @@
-//! The `exercise` block. The crate `lightcone-class` makes the exercises.
+//! The `exercise` block. The crate `lightcone-exercises` makes the exercises.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -49,7 +49,7 @@ impl FromStr for ExerciseKind {
     }
 }
 
-/// A kind of exercise that has several cases. They stand in `crates/class/cases`.
+/// A kind of exercise that has several cases. They stand in `crates/course/exercises/cases`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Topic {
     name: &'static str,

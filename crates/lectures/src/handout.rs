@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use lightcone_class::AnyExercise;
+use lightcone_exercises::AnyExercise;
 use lightcone_diagram::chart::{Plot, Size as ChartSize};
 use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Flow, Focus, Theme, escape_markup, logs, longest_log, svg_on};

@@ -4,7 +4,7 @@ use lightcone_sim::program;
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
-const RAFT: &str = include_str!("../../../crates/class/programs/raft/solution.js");
+const RAFT: &str = include_str!("../../../crates/course/exercises/programs/raft/solution.js");
 const CLIENTS: u16 = 4;
 /// The entries that are appended while the clock runs.
 const TIMED: u64 = 200;

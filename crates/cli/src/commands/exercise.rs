@@ -4,8 +4,8 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use lightcone_class::sheet::{self, Side};
-use lightcone_class::{AnyExercise, Practice};
+use lightcone_exercises::sheet::{self, Side};
+use lightcone_exercises::{AnyExercise, Practice};
 use lightcone_sim::registry::ProtocolEntry;
 
 use super::draw::{Kind, write_one};

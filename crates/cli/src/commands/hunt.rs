@@ -5,7 +5,7 @@ use std::path::Path;
 #[expect(clippy::disallowed_types, reason = "how long a hunt takes is no part of a run")]
 use std::time::{Duration, Instant};
 
-use lightcone_class::program::find_evidence;
+use lightcone_exercises::program::find_evidence;
 use lightcone_formats::checksum::Seal;
 use lightcone_formats::link::{self, Document};
 use lightcone_hunt::{Finding, FixedParts, Hunt, Strategy, Tally};

@@ -7,7 +7,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use lightcone_class::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
+use lightcone_exercises::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 

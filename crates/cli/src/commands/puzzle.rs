@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use clap::Args;
-use lightcone_class::puzzle::{Referee, Rung, ladder};
+use lightcone_exercises::puzzle::{Referee, Rung, ladder};
 use lightcone_sim::registry::ProtocolEntry;
 
 use super::lab::assign::read_text;

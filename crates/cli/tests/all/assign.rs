@@ -1,7 +1,7 @@
 use std::fs;
 use std::path::Path;
 
-use lightcone_class::Linked;
+use lightcone_exercises::Linked;
 
 use crate::common::lightcone;
 

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use lightcone_class::{Assignment, Grader, HandIn};
+use lightcone_exercises::{Assignment, Grader, HandIn};
 use serde_json::Value;
 
 use crate::common::{Printed, lightcone, printed};
@@ -365,7 +365,7 @@ fn a_feedback_archive_has_the_files_of_a_feedback_folder() {
 #[test]
 fn feedback_links_to_visible_failures_and_only_names_hidden_ones() {
     let course = Course::new("hidden", "assignment 2\ntitle Cuts\nprogram register\n", "");
-    let abd = Path::new(env!("CARGO_MANIFEST_DIR")).join("../class/programs/abd");
+    let abd = Path::new(env!("CARGO_MANIFEST_DIR")).join("../course/exercises/programs/abd");
     for file in ["task.toml", "rules.js", "start.js", "solution.js"] {
         course.write(&format!("register/{file}"), fs::read(abd.join(file)).unwrap());
     }
@@ -485,7 +485,7 @@ fn slow_a_student_with_very_many_files_crowds_out_nobody() {
 #[test]
 fn a_project_folder_counts_unless_another_file_may_hold_the_work() {
     let program = "onCall('get', () => { throw new Error('my own'); });";
-    let start = lightcone_class::program::Problem::named("abd").unwrap().start;
+    let start = lightcone_exercises::program::Problem::named("abd").unwrap().start;
     let course = Course::new("project", "assignment 1\ntitle Cuts\nexercise cut\nprogram abd\n", "");
     let results = || {
         course.grade("--gradescope ./results.json");

@@ -94,7 +94,7 @@ fn a_part_of_a_run_is_carried_as_the_range_in_sight() {
 
 #[test]
 fn a_picture_gives_nothing_away() {
-    let puzzle = include_str!("../../../class/puzzles/abandoned-value.moves");
+    let puzzle = include_str!("../../../course/exercises/puzzles/abandoned-value.moves");
     let log = "A {\"A\":1}\nsends\nB {\"A\":1, \"B\":1}\nreceives\n";
     let history =
         "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";

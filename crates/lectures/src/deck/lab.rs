@@ -1,6 +1,6 @@
 //! The slides of a lab. A slide holds a few sentences, and its notes hold the step's whole text.
 
-use lightcone_class::AnyExercise;
+use lightcone_exercises::AnyExercise;
 use lightcone_diagram::chart::{Plot, Size};
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Sheet};

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use lightcone_class::puzzle::Puzzle;
+use lightcone_exercises::puzzle::Puzzle;
 use lightcone_formats::slides::Slide;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::demo::Narration;

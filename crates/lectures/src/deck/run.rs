@@ -1,6 +1,6 @@
 //! The slides of a run, a sketch or a lesson.
 
-use lightcone_class::puzzle::Puzzle;
+use lightcone_exercises::puzzle::Puzzle;
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Focus, Ink, lane_order};
 use lightcone_formats::link::Document;

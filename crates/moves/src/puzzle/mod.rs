@@ -2,7 +2,7 @@
 //! number is the *par*.
 //!
 //! A puzzle's run is an ordinary run of moves that carries the text as a parameter. This module reads the text
-//! (`lines.rs`) and checks a solver's moves (`attempt.rs`). `lightcone-class` judges the goal, which is a lab's predicate.
+//! (`lines.rs`) and checks a solver's moves (`attempt.rs`). `lightcone-exercises` judges the goal, which is a lab's predicate.
 
 mod attempt;
 mod fault;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::{Assignment, Grader, Part};
+use lightcone_exercises::{Assignment, Grader, Part};
 use lightcone_protocols::chunk;
 use lightcone_web::state::code;
 use lightcone_web::state::opening::Opening;

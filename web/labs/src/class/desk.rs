@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::FILES;
-use lightcone_class::{Assignment, MAX_BYTES, Upload};
+use lightcone_exercises::program::FILES;
+use lightcone_exercises::{Assignment, MAX_BYTES, Upload};
 use lightcone_web::state::storage::Store;
 use yew::prelude::*;
 

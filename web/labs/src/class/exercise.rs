@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::{Blank, Exercise, Form, sheet};
+use lightcone_exercises::{Blank, Exercise, Form, sheet};
 use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
 use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;

@@ -3,7 +3,7 @@
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
 use js_sys::{Array, Function, Promise, Reflect};
-use lightcone_class::Upload;
+use lightcone_exercises::Upload;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File, FileList};

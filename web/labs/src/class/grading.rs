@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::CaseReport;
-use lightcone_class::{Cell, Grader, Grades, Item, Mark, PartScore, Points, Score, Subject, Upload};
+use lightcone_exercises::program::CaseReport;
+use lightcone_exercises::{Cell, Grader, Grades, Item, Mark, PartScore, Points, Score, Subject, Upload};
 use lightcone_web::base::dom;
 use lightcone_web::base::hooks::reveal::use_reveal;
 use lightcone_web::base::icons::{Sign, icon};

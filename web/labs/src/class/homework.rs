@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_class::{CAVEAT, Grader, HandIn, Item, Linked, Mark, Subject, Upload};
+use lightcone_exercises::{CAVEAT, Grader, HandIn, Item, Linked, Mark, Subject, Upload};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::button::Button;

@@ -3,8 +3,8 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use lightcone_class::program::Check;
-use lightcone_class::{Grader, Grades, Row, Score, Upload};
+use lightcone_exercises::program::Check;
+use lightcone_exercises::{Grader, Grades, Row, Score, Upload};
 use lightcone_web::base::workers::{self, Slices};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;

@@ -16,7 +16,7 @@ mod writing;
 use std::cell::RefCell;
 
 use gloo::utils::window;
-use lightcone_class::{Assignment, HandIn, Practice, Upload};
+use lightcone_exercises::{Assignment, HandIn, Practice, Upload};
 use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::lazy::{self, Lazy};

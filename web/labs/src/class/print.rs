@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use gloo::file::Blob;
-use lightcone_class::{AnyExercise, Practice, sheet};
+use lightcone_exercises::{AnyExercise, Practice, sheet};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::state::code;

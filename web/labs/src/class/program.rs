@@ -1,7 +1,7 @@
 //! The route `program/NAME`, which leads to a programming exercise in the sandbox.
 
 use gloo::utils::window;
-use lightcone_class::program::{NAMES, Problem};
+use lightcone_exercises::program::{NAMES, Problem};
 use lightcone_formats::link::Document;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;

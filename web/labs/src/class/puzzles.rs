@@ -1,7 +1,7 @@
 //! The ladder of puzzles. The route `puzzles/NAME` leads to one of them in the sandbox.
 
 use gloo::utils::window;
-use lightcone_class::puzzle::{Rung, ladder};
+use lightcone_exercises::puzzle::{Rung, ladder};
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
 use lightcone_web::sandbox::puzzle::attempts::{self, Attempt};

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::Problem;
-use lightcone_class::puzzle::key;
-use lightcone_class::question::Question;
-use lightcone_class::{Assignment, Grader, HandIn, Item, Mark, PartScore, Points, Subject, tidy};
+use lightcone_exercises::program::Problem;
+use lightcone_exercises::puzzle::key;
+use lightcone_exercises::question::Question;
+use lightcone_exercises::{Assignment, Grader, HandIn, Item, Mark, PartScore, Points, Subject, tidy};
 use lightcone_protocols::javascript::{Warning, syntax_error};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};

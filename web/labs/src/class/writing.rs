@@ -1,9 +1,9 @@
 //! The lecturer's page: the text of an assignment, and the link and the files that come from it.
 
 use gloo::file::Blob;
-use lightcone_class::program::NAMES;
-use lightcone_class::puzzle::ladder;
-use lightcone_class::{Assignment, Upload};
+use lightcone_exercises::program::NAMES;
+use lightcone_exercises::puzzle::ladder;
+use lightcone_exercises::{Assignment, Upload};
 use lightcone_labs::Topic;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};

@@ -1,6 +1,6 @@
 //! The links at a lab's end to the demos of its protocol, and to its puzzles in the ladder.
 
-use lightcone_class::puzzle::ladder;
+use lightcone_exercises::puzzle::ladder;
 use lightcone_protocols::all;
 use lightcone_web::base::dom;
 use lightcone_web::base::lazy::{self, Lazy};

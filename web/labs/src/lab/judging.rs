@@ -1,6 +1,6 @@
 //! Judges the run on the screen, and records the result in the reader's progress.
 
-use lightcone_class::Edits;
+use lightcone_exercises::Edits;
 use lightcone_formats::link::Document;
 use lightcone_web::state::actions::Actions;
 use yew::prelude::*;

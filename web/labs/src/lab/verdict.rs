@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::MAX_EVENTS;
+use lightcone_exercises::MAX_EVENTS;
 use lightcone_labs::{Judge, Lab, Task, continued};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;

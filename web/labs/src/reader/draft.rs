@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::{exercise_seed, tidy};
+use lightcone_exercises::{exercise_seed, tidy};
 use lightcone_web::state::storage::Store;
 use serde::{Deserialize, Serialize};
 

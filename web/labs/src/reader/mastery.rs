@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::question::Question;
-use lightcone_class::{Exercise, Form};
+use lightcone_exercises::question::Question;
+use lightcone_exercises::{Exercise, Form};
 use lightcone_labs::Practice;
 use serde::{Deserialize, Serialize};
 

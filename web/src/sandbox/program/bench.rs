@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document;
-use lightcone_class::program::Problem;
+use lightcone_exercises::program::Problem;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::{CaseReport, PartReport, Report, Verdict};
+use lightcone_exercises::program::{CaseReport, PartReport, Report, Verdict};
 use yew::prelude::*;
 
 use super::checks::{CaseId, first_failure};

@@ -3,7 +3,7 @@
 use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
-use lightcone_class::program::{CHECK_WORK, Check, Outcome, Problem, Report};
+use lightcone_exercises::program::{CHECK_WORK, Check, Outcome, Problem, Report};
 use lightcone_hunt::FixedParts;
 use lightcone_sim::program;
 use lightcone_sim::scenario::Scenario;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use lightcone_class::program::Problem;
+use lightcone_exercises::program::Problem;
 use lightcone_sim::program::{self, SOURCE};
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::Problem;
+use lightcone_exercises::program::Problem;
 use lightcone_formats::link::Document;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::program;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::Problem;
+use lightcone_exercises::program::Problem;
 use yew::prelude::*;
 
 use crate::base::dom;

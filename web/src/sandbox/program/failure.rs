@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::{Cause, Failed, find_cause, find_evidence};
+use lightcone_exercises::program::{Cause, Failed, find_cause, find_evidence};
 use lightcone_formats::evidence::Evidence;
 use lightcone_sim::order::Key;
 use lightcone_sim::program;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use gloo::file::Blob;
-use lightcone_class::program::{NAMES, Problem};
+use lightcone_exercises::program::{NAMES, Problem};
 use lightcone_protocols::javascript::for_maelstrom;
 use lightcone_sim::program;
 use yew::prelude::*;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lightcone_class::program::{self, Check, PieceRun, PieceState};
+use lightcone_exercises::program::{self, Check, PieceRun, PieceState};
 
 use crate::base::lazy;
 use crate::base::workers::{self, Chunk, Piece, Plan, Starting};

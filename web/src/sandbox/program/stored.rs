@@ -1,7 +1,7 @@
 //! The reader's programs, in the browser's storage and in files.
 
-use lightcone_class::Assignment;
-use lightcone_class::program::Problem;
+use lightcone_exercises::Assignment;
+use lightcone_exercises::program::Problem;
 use lightcone_formats::link::Document;
 use lightcone_sim::program;
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use lightcone_class::program::Problem;
+use lightcone_exercises::program::Problem;
 use lightcone_sim::program;
 use yew::prelude::*;
 

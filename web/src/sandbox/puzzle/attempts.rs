@@ -4,13 +4,13 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::puzzle::{Puzzle, Verdict, former_key, key};
+use lightcone_exercises::puzzle::{Puzzle, Verdict, former_key, key};
 use serde::{Deserialize, Serialize};
 
 use crate::state::persistence;
 use crate::state::storage::Store;
 
-/// By [`lightcone_class::puzzle::key`].
+/// By [`lightcone_exercises::puzzle::key`].
 pub type Attempts = BTreeMap<String, Attempt>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_class::Assignment;
-use lightcone_class::puzzle::{Puzzle, Referee, Rung, Verdict, key};
+use lightcone_exercises::Assignment;
+use lightcone_exercises::puzzle::{Puzzle, Referee, Rung, Verdict, key};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;

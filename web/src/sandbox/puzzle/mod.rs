@@ -7,7 +7,7 @@ mod bar;
 mod frame;
 mod strip;
 
-use lightcone_class::puzzle::Puzzle;
+use lightcone_exercises::puzzle::Puzzle;
 use lightcone_formats::link::moves_fragment;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! A student solves the ladder's puzzles with the page's buttons and clicks.
 
-use lightcone_class::puzzle::{Referee, Rung, ladder};
+use lightcone_exercises::puzzle::{Referee, Rung, ladder};
 use lightcone_moves::Fate;
 use lightcone_protocols::all;
 use lightcone_sim::ids::MsgId;

@@ -3,8 +3,8 @@
 use std::io::Read;
 use std::path::Path;
 
-use lightcone_class::program::FILES;
-use lightcone_class::{Assignment, MAX_BYTES, Upload};
+use lightcone_exercises::program::FILES;
+use lightcone_exercises::{Assignment, MAX_BYTES, Upload};
 use lightcone_sim::program;
 use lightcone_sim::registry::ProtocolEntry;
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use lightcone_class::AnyExercise;
+use lightcone_exercises::AnyExercise;
 use lightcone_diagram::chart::Size;
 use lightcone_diagram::{self as diagram, Caption, Flow, Theme, svg_of_either, svg_on, svg_with_caption};
 use lightcone_labs::{self as labs, Lab, Room, Scenes, Step, StepBeat};

@@ -22,7 +22,7 @@ use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 use std::rc::Rc;
 
-use lightcone_class::{Grader, Grades, HandIn, Points, Row};
+use lightcone_exercises::{Grader, Grades, HandIn, Points, Row};
 use lightcone_sim::registry::ProtocolEntry;
 
 use self::feedback::Feedback;

@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::path::Path;
 
-use lightcone_class::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
+use lightcone_exercises::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
 use lightcone_sim::registry::ProtocolEntry;
 
 use super::cores;
@@ -12,10 +12,10 @@ use crate::failure::{Code, Failure};
 use crate::files::{Files, earlier};
 
 const TEMPLATE: [&str; 4] = [
-    include_str!("../../../../class/programs/template/task.toml"),
-    include_str!("../../../../class/programs/template/rules.js"),
-    include_str!("../../../../class/programs/template/start.js"),
-    include_str!("../../../../class/programs/template/solution.js"),
+    include_str!("../../../../course/exercises/programs/template/task.toml"),
+    include_str!("../../../../course/exercises/programs/template/rules.js"),
+    include_str!("../../../../course/exercises/programs/template/start.js"),
+    include_str!("../../../../course/exercises/programs/template/solution.js"),
 ];
 
 pub(super) fn new(folder: &Path, files: &Files, out: &mut dyn Write) -> Result<(), Failure> {

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use lightcone_class::program::{CaseReport, Failed, Outcome, PartReport, Problem, Report};
+use lightcone_exercises::program::{CaseReport, Failed, Outcome, PartReport, Problem, Report};
 use lightcone_formats::link;
 use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value as Json, json};

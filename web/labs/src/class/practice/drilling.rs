@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
-use lightcone_class::Topic;
-use lightcone_class::question::{Question, cases};
+use lightcone_exercises::Topic;
+use lightcone_exercises::question::{Question, cases};
 use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};

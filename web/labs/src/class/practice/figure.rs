@@ -1,7 +1,7 @@
 //! A question's picture, drawn for the width that it has.
 
-use lightcone_class::question::Figure;
-use lightcone_class::sheet::data_url;
+use lightcone_exercises::question::Figure;
+use lightcone_exercises::sheet::data_url;
 use lightcone_web::base::hooks::measure::use_size;
 use yew::prelude::*;
 

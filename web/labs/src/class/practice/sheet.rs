@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::question::{Part, Question, Row};
+use lightcone_exercises::question::{Part, Question, Row};
 use lightcone_diagram::palette::hue;
 use lightcone_formats::link::Document;
 use lightcone_sim::protocol::LogItem;

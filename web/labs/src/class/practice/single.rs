@@ -2,7 +2,7 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::window;
-use lightcone_class::{Exercise, Practice, Topic};
+use lightcone_exercises::{Exercise, Practice, Topic};
 use lightcone_diagram::escape_markup;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};

@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
-use lightcone_class::question::{Damage, Figure, Part, Question};
-use lightcone_class::sheet::data_url;
+use lightcone_exercises::question::{Damage, Figure, Part, Question};
+use lightcone_exercises::sheet::data_url;
 use lightcone_sim::rules::Section;
 use lightcone_web::base::hooks::measure::use_size;
 use lightcone_web::base::hooks::reveal::reveal;

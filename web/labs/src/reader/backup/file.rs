@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_class::Assignment;
+use lightcone_exercises::Assignment;
 use lightcone_web::state::storage::{self, Area, Key, Merge, Owner, Snapshot, Store};
 use lightcone_web::state::texts::Kept;
 use serde::de::IgnoredAny;

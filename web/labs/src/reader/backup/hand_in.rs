@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_class::puzzle::key;
-use lightcone_class::{Assignment, HandIn, Mark, Subject, tidy};
+use lightcone_exercises::puzzle::key;
+use lightcone_exercises::{Assignment, HandIn, Mark, Subject, tidy};
 use lightcone_web::base::lazy::{self, Fetching, NotFetched};
 use lightcone_web::sandbox::program::{exercise_id, problem_named};
 use lightcone_web::sandbox::puzzle::attempts::{Attempt, Attempts};

@@ -1,7 +1,7 @@
 //! Merges a second copy of the reader's work into the browser's, by each store's rule. Where the two conflict, the
 //! reader is told which one counts.
 
-use lightcone_class::tidy;
+use lightcone_exercises::tidy;
 use lightcone_lectures::Lecture;
 use lightcone_web::sandbox::program::{exercise_id, read_problem};
 use lightcone_web::sandbox::puzzle::attempts::{self, Attempts};

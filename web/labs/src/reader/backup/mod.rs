@@ -6,7 +6,7 @@ mod merge;
 
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
-use lightcone_class::{HandIn, Upload};
+use lightcone_exercises::{HandIn, Upload};
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::{dom, lazy};
 use lightcone_web::routes::lab::place::{OPENED, Place};

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::program::{Cause, find_cause, find_evidence};
+use lightcone_exercises::program::{Cause, find_cause, find_evidence};
 use lightcone_formats::evidence::Evidence;
 use lightcone_hunt::{Block, Finding, FixedParts, Hunt, Line, Shrinker, Tally, count_faults, story, system};
 use lightcone_protocols::chunk;

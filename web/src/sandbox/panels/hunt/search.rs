@@ -4,7 +4,7 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use lightcone_class::program::Cause;
+use lightcone_exercises::program::Cause;
 use lightcone_hunt::{BLOCK, Tally};
 use lightcone_sim::sorted::Map;
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lightcone_class::question::{Part, judgements};
+use lightcone_exercises::question::{Part, judgements};
 use lightcone_protocols::exploration::{PREPARED_STATES, PreparedState};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;

@@ -4,7 +4,7 @@
 //! The names of submissions and feedback follow `lib/content_zipper.rb`, and the methods `question_attachment_filename`
 //! and `infer_comment_context_from_filename`.
 
-use lightcone_class::tidy;
+use lightcone_exercises::tidy;
 
 use super::canvas_names::claims;
 use super::roster::{self, Roster, Student};

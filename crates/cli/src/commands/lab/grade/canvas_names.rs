@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_class::{Upload, tidy};
+use lightcone_exercises::{Upload, tidy};
 
 use super::files::{StudentFile, last_name};
 use super::roster::{self, Claim, Student};

@@ -1,7 +1,7 @@
 //! Decides whether a file that was not graded may hold work. Its owner then gets no mark instead of a low one.
 
-use lightcone_class::program::Problem;
-use lightcone_class::{Grader, HandIn, Item, Upload};
+use lightcone_exercises::program::Problem;
+use lightcone_exercises::{Grader, HandIn, Item, Upload};
 use serde_json::Value;
 
 const ARCHIVES: [&str; 6] = ["zip", "zipx", "7z", "rar", "tar", "tgz"];

@@ -1,6 +1,6 @@
 //! Tells a student their marks, in a text file or in Gradescope's `results.json`.
 //!
-//! A [`Score`](lightcone_class::Score) holds only the name and result of a hidden case, so all of it can be shown.
+//! A [`Score`](lightcone_exercises::Score) holds only the name and result of a hidden case, so all of it can be shown.
 
 use std::collections::BTreeSet;
 use std::error::Error;
@@ -8,8 +8,8 @@ use std::fs;
 use std::path::Path;
 use std::rc::Rc;
 
-use lightcone_class::program::{CaseReport, Verdict};
-use lightcone_class::{Grader, HandIn, Item, Mark, Points};
+use lightcone_exercises::program::{CaseReport, Verdict};
+use lightcone_exercises::{Grader, HandIn, Item, Mark, Points};
 use lightcone_formats::link::{self, Document};
 use lightcone_formats::zip::{Archive, own_names};
 use lightcone_sim::order::Key;

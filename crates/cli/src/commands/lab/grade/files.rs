@@ -5,7 +5,7 @@ use std::fs;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use lightcone_class::{Grader, HandIn, Upload};
+use lightcone_exercises::{Grader, HandIn, Upload};
 
 use super::doubt::Doubt;
 use super::outputs::Outputs;

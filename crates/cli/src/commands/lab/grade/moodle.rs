@@ -7,7 +7,7 @@
 //! `importgradeslib.php` and `locallib.php` in `feedback/offline`. The names of submissions and feedback follow
 //! `classes/downloader.php`, `feedback/file/importziplib.php`, and the core's `clean_param_value_file`.
 
-use lightcone_class::tidy;
+use lightcone_exercises::tidy;
 
 use super::moodle_names::claims;
 use super::roster::{self, Roster, Student};

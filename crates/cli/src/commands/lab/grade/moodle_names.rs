@@ -2,7 +2,7 @@
 //!
 //! A group's folder has the group's name and id. That id is not in the worksheet, and can equal a student's.
 
-use lightcone_class::tidy;
+use lightcone_exercises::tidy;
 
 use super::files::StudentFile;
 use super::roster::{self, Claim, Student};

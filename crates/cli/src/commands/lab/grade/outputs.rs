@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use lightcone_class::Grader;
+use lightcone_exercises::Grader;
 
 use super::feedback::{is_feedback, is_zip};
 use super::files::holds_work;

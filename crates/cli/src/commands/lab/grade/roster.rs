@@ -6,7 +6,7 @@ use std::fmt;
 use std::fs::File;
 use std::io::{Read, Write};
 
-use lightcone_class::Grader;
+use lightcone_exercises::Grader;
 
 use super::files::StudentFile;
 use super::sheet::{self, Record, Sheet};

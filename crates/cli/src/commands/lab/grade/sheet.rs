@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use lightcone_class::tidy;
+use lightcone_exercises::tidy;
 
 const SEPARATORS: &[u8] = b",;\t|";
 /// The header row of every roster has at least this many cells. A shorter row above it is a title.

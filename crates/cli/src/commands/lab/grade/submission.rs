@@ -1,8 +1,8 @@
 //! Merges one student's files into one submission. If the files conflict, the student gets no mark instead of a guessed
 //! one.
 
-use lightcone_class::program::is_same_program;
-use lightcone_class::{Grader, HandIn, Item, Row};
+use lightcone_exercises::program::is_same_program;
+use lightcone_exercises::{Grader, HandIn, Item, Row};
 
 use super::doubt::{Doubt, is_program};
 use super::files::StudentFile;

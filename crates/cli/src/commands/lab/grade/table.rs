@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use lightcone_class::{Grader, Mark};
+use lightcone_exercises::{Grader, Mark};
 
 use super::{Class, earned};
 
