@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use lightcone_site::{Files, PackedFile, unpacked};
+use lightcone_server::{Files, PackedFile, unpacked};
 
 use crate::failure::Failure;
 

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use lightcone_site::Prefix;
+use lightcone_server::Prefix;
 
 use crate::failure::Failure;
 use crate::page::Quality;

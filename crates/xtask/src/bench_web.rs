@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use lightcone_site::{Prefix, Server, Site};
+use lightcone_server::{Prefix, Server, Site};
 
 use crate::command;
 use crate::failure::Failure;

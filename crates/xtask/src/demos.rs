@@ -13,7 +13,7 @@ use crate::project::Project;
 pub fn files(project: &Project) -> Result<Vec<(PathBuf, Vec<u8>)>, Failure> {
     let folder = project.root().join("web").join("demos");
     let unread = |source| Failure::File { doing: "read", path: folder.clone(), source };
-    let mut paths = lightcone_site::list(&folder).map_err(unread)?;
+    let mut paths = lightcone_server::list(&folder).map_err(unread)?;
     paths.sort();
 
     let mut by_protocol: BTreeMap<&str, Vec<Value>> = BTreeMap::new();

@@ -30,7 +30,7 @@ pub enum Failure {
     Page(String),
     /// A built file lacks a content hash in its path.
     Unhashed(String),
-    Serving(lightcone_site::Failure),
+    Serving(lightcone_server::Failure),
 }
 
 impl fmt::Display for Failure {
@@ -71,8 +71,8 @@ impl std::error::Error for Failure {
     }
 }
 
-impl From<lightcone_site::Failure> for Failure {
-    fn from(failure: lightcone_site::Failure) -> Failure {
+impl From<lightcone_server::Failure> for Failure {
+    fn from(failure: lightcone_server::Failure) -> Failure {
         Failure::Serving(failure)
     }
 }

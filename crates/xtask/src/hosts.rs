@@ -68,7 +68,7 @@ pub fn drawn_figures(project: &Project) -> PathBuf {
 pub fn copy_figures(project: &Project) -> Result<(), Failure> {
     let drawn = drawn_figures(project);
     let failed = |source| Failure::File { doing: "copy", path: drawn.clone(), source };
-    for name in lightcone_site::list(&drawn).map_err(failed)? {
+    for name in lightcone_server::list(&drawn).map_err(failed)? {
         let copy = project.dist().join("figures").join(&name);
         copy.parent().map_or(Ok(()), fs::create_dir_all).map_err(failed)?;
         fs::copy(drawn.join(name), copy).map_err(failed)?;
@@ -140,6 +140,6 @@ mod tests {
         fs::write(project.course().join("raft/election.md"), lab).unwrap();
         placeholders(&project).unwrap();
         let names = ["1", "2", "cover"].map(|name| format!("figures/raft/election/{name}.svg"));
-        assert_eq!(lightcone_site::list(&project.dist()).unwrap(), names);
+        assert_eq!(lightcone_server::list(&project.dist()).unwrap(), names);
     }
 }

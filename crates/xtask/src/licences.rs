@@ -120,7 +120,7 @@ fn licence_texts(folder: &Path) -> Result<Vec<String>, Failure> {
     };
 
     let mut texts = Vec::new();
-    for path in lightcone_site::list(folder).map_err(unread)?.iter().filter(is_licence) {
+    for path in lightcone_server::list(folder).map_err(unread)?.iter().filter(is_licence) {
         let bytes = fs::read(folder.join(path)).map_err(unread)?;
         // Many copies of a licence differ only in their indentation.
         let text = String::from_utf8_lossy(&bytes);

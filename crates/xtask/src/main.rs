@@ -1,7 +1,7 @@
 //! Developer commands: `cargo xtask serve`, `build`, `package`, `test`, `screenshots`, `size`, `bench`, `bench-explore`,
 //! `bench-check`, `bench-load` and `bench-web`. Start with `run` in this file, which dispatches them.
 //!
-//! Each task installs the tools that it needs, or says what is missing. Apart from the server (`lightcone-site`), xtask
+//! Each task installs the tools that it needs, or says what is missing. Apart from the server (`lightcone-server`), xtask
 //! links none of our crates: it runs cargo and node and reads their output.
 
 mod args;

@@ -15,7 +15,7 @@ const SHOWN_DOC_PATHS: [&str; 3] = ["guide/", "reference/", "README.md"];
 pub fn files(project: &Project) -> Result<Vec<(PathBuf, Vec<u8>)>, Failure> {
     let docs = project.root().join("docs");
     let unread = |path| |source| Failure::File { doing: "read", path, source };
-    let names = lightcone_site::list(&docs).map_err(unread(docs.clone()))?;
+    let names = lightcone_server::list(&docs).map_err(unread(docs.clone()))?;
     let pages_in = |part: &'static str| {
         let pages = names.iter().filter(move |name| name.starts_with(part) && name.ends_with(".md"));
         pages.map(|name| format!("docs/{name}"))

@@ -39,7 +39,7 @@ pub fn write(project: &Project, folder: &Path) -> Result<(), Failure> {
 /// The files below a folder, with slashes in their paths, sorted. Compressed copies are left out.
 pub fn files(folder: &Path) -> Result<Vec<String>, Failure> {
     let read = |source| Failure::File { doing: "read", path: folder.to_owned(), source };
-    let all = lightcone_site::list(folder).map_err(read)?;
+    let all = lightcone_server::list(folder).map_err(read)?;
     let is_copy = |name: &str| name.strip_suffix(".gz").is_some_and(|file| folder.join(file).is_file());
     Ok(all.into_iter().filter(|name| !is_copy(name)).collect())
 }

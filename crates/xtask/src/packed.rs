@@ -23,7 +23,7 @@ const MIN_COMPRESSIBLE_BYTES: usize = 1_000;
 pub fn write(project: &Project) -> Result<(), Failure> {
     let dist = project.dist();
     let unread = |source| Failure::File { doing: "read", path: dist.clone(), source };
-    let names = lightcone_site::list(&dist).map_err(unread)?;
+    let names = lightcone_server::list(&dist).map_err(unread)?;
     let files: Vec<_> = names.iter().filter(|name| is_wanted(name)).map(|name| dist.join(name)).collect();
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let parts = files.chunks(files.len().div_ceil(cores).max(1));
@@ -45,5 +45,5 @@ fn pack(path: &Path) -> Result<(), Failure> {
     if bytes.len() < MIN_COMPRESSIBLE_BYTES {
         return Ok(());
     }
-    fs::write(lightcone_site::copy_of(path), gzip(&bytes, Compression::default())).map_err(failed("write"))
+    fs::write(lightcone_server::copy_of(path), gzip(&bytes, Compression::default())).map_err(failed("write"))
 }

@@ -1,6 +1,6 @@
 //! Makes the pictures in `docs/pictures`. `tests/browser/screenshots.mjs` lists them.
 
-use lightcone_site::{Prefix, Server, Site};
+use lightcone_server::{Prefix, Server, Site};
 
 use crate::command;
 use crate::failure::Failure;

@@ -7,7 +7,7 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use lightcone_site::{Prefix, Server, Site};
+use lightcone_server::{Prefix, Server, Site};
 
 use crate::binary::{self, Binary};
 use crate::command;

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lightcone_site::{Files, Prefix, Site};
+use lightcone_server::{Files, Prefix, Site};
 
 use crate::failure::Failure;
 
@@ -81,7 +81,7 @@ impl Served {
 
 #[cfg(test)]
 mod tests {
-    use lightcone_site::Answer;
+    use lightcone_server::Answer;
 
     use super::*;
     use crate::scratch::Scratch;

@@ -15,7 +15,7 @@ pub fn script(project: &Project) -> Result<String, Failure> {
     for folder in FOLDERS {
         let path = project.root().join(folder);
         let files =
-            lightcone_site::list(&path).map_err(|source| Failure::File { doing: "list", path, source })?;
+            lightcone_server::list(&path).map_err(|source| Failure::File { doing: "list", path, source })?;
 
         for file in files.iter().filter(|file| file.ends_with(".css")) {
             let name = file.rsplit('/').next().unwrap_or(file);

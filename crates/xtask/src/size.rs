@@ -1,6 +1,6 @@
 //! Measures the download size of the page's first view.
 
-use lightcone_site::{Prefix, Server, Site};
+use lightcone_server::{Prefix, Server, Site};
 
 use crate::command;
 use crate::failure::Failure;

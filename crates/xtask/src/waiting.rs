@@ -7,7 +7,7 @@ use std::process::Command;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use lightcone_site::Site;
+use lightcone_server::Site;
 
 use crate::command::{self, without_colour};
 use crate::failure::Failure;
@@ -114,7 +114,7 @@ fn progress(line: &str) -> Option<(u32, u32)> {
 mod tests {
     use std::net::TcpStream;
 
-    use lightcone_site::{Prefix, Server};
+    use lightcone_server::{Prefix, Server};
 
     use super::*;
     use crate::scratch::Scratch;

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use lightcone_maelstrom::command::{self, CRASHED, Host, Next};
-use lightcone_site::{Prefix, Server, Site};
+use lightcone_server::{Prefix, Server, Site};
 
 use crate::failure::{Code, Failure};
 use crate::{Streams, page};
@@ -39,7 +39,7 @@ pub(super) fn run(arguments: &[OsString], streams: &mut Streams<'_>) -> Result<C
 }
 
 /// Serves the stored runs over HTTP. Returns only if the server fails.
-fn serve(store: PathBuf, port: u16, streams: &mut Streams<'_>) -> lightcone_site::Failure {
+fn serve(store: PathBuf, port: u16, streams: &mut Streams<'_>) -> lightcone_server::Failure {
     match Server::start(Site::new(store, Prefix::root()), Some(port)) {
         Ok(server) => {
             let _ = writeln!(streams.out, "{}", server.address()).and_then(|()| streams.out.flush());

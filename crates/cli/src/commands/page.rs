@@ -19,7 +19,7 @@ pub(super) fn run(
     let page = page::find(from)?;
     let unwritten = |error| Failure::bad(format!("cannot write the page to {}: {error}", folder.display()));
     let names = page.names().or_else(|error| Failure::bad(format!("cannot read the page: {error}")))?;
-    if let lightcone_site::Files::Folder(source) = &page {
+    if let lightcone_server::Files::Folder(source) = &page {
         names.iter().for_each(|name| files.protect(source.join(name)));
     }
     decks.iter().for_each(|deck| files.protect(deck));
@@ -42,7 +42,7 @@ pub(super) fn run(
         }
     }
     page.write_some_to(folder, is_wanted).or_else(unwritten)?;
-    if matches!(page, lightcone_site::Files::Packed(_)) {
+    if matches!(page, lightcone_server::Files::Packed(_)) {
         assets::write(folder, has_figures, files)?;
     }
     Ok(Code::Fine)

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lightcone_site::{Files, Prefix, Server, Site};
+use lightcone_server::{Files, Prefix, Server, Site};
 
 use super::lab::assets;
 use crate::Streams;

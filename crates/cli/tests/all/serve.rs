@@ -68,7 +68,7 @@ fn the_folder_for_a_deck_has_only_the_figures_of_its_labs() {
 
     fs::write(&deck, "{{< lightcone raft/election >}}").unwrap();
     assert_eq!(write().code, 0);
-    let written = lightcone_site::list(Path::new(&copy)).unwrap();
+    let written = lightcone_server::list(Path::new(&copy)).unwrap();
     fs::remove_dir_all(&around).unwrap();
     assert_eq!(written, needed);
 }

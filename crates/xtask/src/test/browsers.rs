@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lightcone_site::{Prefix, Server, Site};
+use lightcone_server::{Prefix, Server, Site};
 
 use super::first_tier::PATH_FILES;
 use super::{DETERMINISM, DRAFT_STORIES, GOLDEN, SAMPLE, StageResult, counted};
