@@ -49,7 +49,7 @@
   });
 
   // A page on a disk or in a sandboxed frame may fetch neither modules nor WebAssembly. It gets both from one classic script
-  // (crates/xtask/src/one.rs). That request cannot wait for the policy: in such a frame, WebKit's 'self' matches no host.
+  // (crates/tools/xtask/src/one.rs). That request cannot wait for the policy: in such a frame, WebKit's 'self' matches no host.
   if (self.origin === "null" && !shared.LIGHTCONE_PAGE) {
     var program = /** @type {HTMLLinkElement} */ (document.getElementById("page-script"));
     var one = document.createElement("script");

@@ -1,7 +1,7 @@
 // Starts the page: loads the app's script and its WebAssembly, whose addresses the build wrote into the page's head.
 // Mounting the app replaces what index.html shows meanwhile; if that fails, the reader is told what happened.
 //
-// The page in one script (crates/xtask/src/one.rs) ends with a copy of this script.
+// The page in one script (crates/tools/xtask/src/one.rs) ends with a copy of this script.
 (async () => {
   if (globalThis.LIGHTCONE_FAILED) return;
 

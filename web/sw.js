@@ -1,5 +1,5 @@
 // Keeps the files that a reader has used, or on request all, so that they open without a network. The build writes above
-// this (crates/xtask/src/offline.rs) its VERSION and its FILES: the folder of each page, the root first, with its parts.
+// this (crates/tools/xtask/src/offline.rs) its VERSION and its FILES: the folder of each page, the root first, with its parts.
 //
 // Two builds are never mixed. The path of a part changes with its content, so a page finds its own parts or none, in any
 // of the site's caches. The page itself is asked of the network first. Each build has a cache of its own. A later build

@@ -20,7 +20,7 @@ if (built) {
   process.exitCode = error ? 1 : status;
 }
 
-// Only a page with the editor has this file (crates/xtask/src/editor.rs).
+// Only a page with the editor has this file (crates/tools/xtask/src/editor.rs).
 if (!process.exitCode && !existsSync(join(dist, "editor-licences.txt"))) {
   console.error("The page was built without its editor of programs. Run `cargo xtask build`, then run this again.");
   process.exitCode = 1;

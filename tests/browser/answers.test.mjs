@@ -148,7 +148,7 @@ test("a task starts without the edit of the step before, and its success has the
   await wholeStep(page);
   await page.getByRole("button", { name: "Show a solution" }).click();
   await verdict(page, "done");
-  const text = readFileSync(join(root, "crates/labs/labs/net/faults.md"), "utf8");
+  const text = readFileSync(join(root, "crates/course/labs/labs/net/faults.md"), "utf8");
   assert.equal(await page.locator(".task .outcome").innerText(), JSON.parse(/^success = (.*)$/m.exec(text)[1]).replaceAll("*", ""));
 
   await page.evaluate(() => void (location.hash = "net/faults/3"));

@@ -43,7 +43,7 @@ test("a chunk is fetched when it is first wanted, and once", async (t) => {
   assert.deepEqual(asked.filter((name) => name === "run_generals"), ["run_generals"]);
 });
 
-// Native tests run and draw every example: see tests/determinism and crates/diagram.
+// Native tests run and draw every example: see tests/determinism and crates/pictures/diagram.
 sweep("every protocol loads, draws and steps", async (t) => {
   // The first run stands still, so the others do not play either.
   const { page } = await open(t, { story: false, url: "#raft?t=0s" });

@@ -21,7 +21,7 @@ const letters = (text) => text.replace(/[^a-z]/gi, "");
  * @type {(id: string) => string[]}
  */
 function paragraphs(id) {
-  const file = readFileSync(join(root, "crates", "labs", "labs", `${id}.md`), "utf8");
+  const file = readFileSync(join(root, "crates", "course", "labs", "labs", `${id}.md`), "utf8");
   // Only slides show a task's question.
   const forReaders = file.replace(/^```(?:challenge|action)[^]*?^```$/gm, (task) => task.replace(/^question = .*$/m, ""));
   const asks = [...forReaders.matchAll(/^(?:question|goal) = "(.+)"$/gm)].map(([, text]) => text);

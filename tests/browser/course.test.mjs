@@ -1,5 +1,5 @@
 // Labs of the course, as a reader goes through them who tries all answers and has every solution shown. That each claim, answer and
-// solution of every lab is right is tested natively (`crates/labs`), and embed.test.mjs opens them all: here is one of each kind.
+// solution of every lab is right is tested natively (`crates/course/labs`), and embed.test.mjs opens them all: here is one of each kind.
 
 import assert from "node:assert/strict";
 import test from "node:test";

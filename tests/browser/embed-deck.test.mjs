@@ -26,7 +26,7 @@ async function present(t, diagram, suffix = "", expect = []) {
 }
 
 test("the clicker goes through as many slides as the lab's PDF has, in one size", { skip }, async (t) => {
-  const pdf = printed("draw", join(root, "crates/labs/labs/raft/election.md"), "--pages", "-o", join(root, "target/tmp/election.pdf"));
+  const pdf = printed("draw", join(root, "crates/course/labs/labs/raft/election.md"), "--pages", "-o", join(root, "target/tmp/election.pdf"));
   const count = Number(pdf.match(/<1-(\d+)>/)[1]);
   const page = await present(t, '<lightcone-diagram deck lab="raft/election"></lightcone-diagram>');
   const frame = await live(page);

@@ -69,7 +69,7 @@ export default [
     },
   },
   {
-    files: ["web/**/*.{js,mjs}", "crates/xtask/**/*.js"],
+    files: ["web/**/*.{js,mjs}", "crates/tools/xtask/**/*.js"],
     ignores: ["web/editor/build.mjs"],
     languageOptions: { ecmaVersion: baselineYear() },
     plugins: { baseline },
@@ -79,5 +79,5 @@ export default [
     },
   },
   { files: ["web/early.js"], languageOptions: { ecmaVersion: 5 } },
-  { files: ["web/embed/*.{js,html}", "crates/{class,cli,lectures}/src/**/*.rs"], processor: embeddedStyles },
+  { files: ["web/embed/*.{js,html}", "crates/{cli,course/exercises,course/lectures}/src/**/*.rs"], processor: embeddedStyles },
 ];

@@ -26,9 +26,9 @@ export default [
   { files: ["web/sw.js"], languageOptions: { globals: globals.serviceworker } },
   { files: ["web/editor/**"], languageOptions: { sourceType: "module" } },
   // Parts of scripts: what one defines, another uses.
-  { files: ["crates/xtask/**"], languageOptions: { globals: globals.browser }, rules: { "no-unused-vars": "off" } },
+  { files: ["crates/tools/xtask/**"], languageOptions: { globals: globals.browser }, rules: { "no-unused-vars": "off" } },
   // Protocols in JavaScript. The type checker knows their API, and an exercise's start names what its solution will use.
-  { files: ["crates/*/programs/**"], rules: { "no-undef": "off", "no-unused-vars": "off" } },
+  { files: ["crates/*/*/programs/**"], rules: { "no-undef": "off", "no-unused-vars": "off" } },
   // The command of the npm package.
   { files: ["packages/**"], languageOptions: { globals: globals.node } },
   // Tests run in node, and hand functions to the page.

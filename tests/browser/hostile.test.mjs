@@ -150,7 +150,7 @@ test("hostile and damaged files", async (t) => {
 test("hostile and damaged labs", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: SIZE });
   await page.locator(".home-tools").waitFor();
-  const lab = readFileSync(join(root, "crates", "labs", "labs", "raft", "election.md"), "utf8");
+  const lab = readFileSync(join(root, "crates", "course", "labs", "labs", "raft", "election.md"), "utf8");
   const chance = chances(13);
   const lines = lab.split("\n");
   const words = () => {

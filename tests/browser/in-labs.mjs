@@ -12,7 +12,7 @@ export const LAPTOP = { width: 1280, height: 720 };
 export const PHONE = { width: 390, height: 844 };
 
 /** The labs of the course, each by the path of its file. */
-export const COURSE = readdirSync(join(root, "crates", "labs", "labs"), { recursive: true })
+export const COURSE = readdirSync(join(root, "crates", "course", "labs", "labs"), { recursive: true })
   .filter((path) => path.endsWith(".md"))
   .map((path) => path.replaceAll("\\", "/").replace(/\.md$/, ""));
 
@@ -21,7 +21,7 @@ export const COURSE = readdirSync(join(root, "crates", "labs", "labs"), { recurs
  * @type {(id: string) => { title: string, headings: string[] }}
  */
 export function names(id) {
-  const text = readFileSync(join(root, "crates", "labs", "labs", `${id}.md`), "utf8");
+  const text = readFileSync(join(root, "crates", "course", "labs", "labs", `${id}.md`), "utf8");
   return { title: JSON.parse(/^title = (.*)$/m.exec(text)[1]), headings: [...text.matchAll(/^## (.*)$/gm)].map(([, words]) => words) };
 }
 

@@ -10,7 +10,7 @@ import { until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { LAPTOP, next, sandboxOf } from "./in-labs.mjs";
 
-const LAB = readFileSync(join(root, "crates", "labs", "tests", "all", "load.md"), "utf8");
+const LAB = readFileSync(join(root, "crates", "course", "labs", "tests", "all", "load.md"), "utf8");
 
 test("a chart follows the slider, opens a point's request, waits for the answer and is presented", async (t) => {
   const { page, context, shot } = await open(t, { url: "about:blank", viewport: LAPTOP, routed: true });

@@ -52,7 +52,7 @@ test("the lints find features that those browsers lack", async () => {
     ["web/a.css", "a { color: light-dark(red, blue); }", /light-dark/],
     ["web/a.css", "@starting-style { a { opacity: 0; } }", /starting-style/],
     ["web/embed/a.js", "new CSSStyleSheet().replaceSync(`a { user-select: none; }`);", /-webkit-user-select/],
-    ["crates/lectures/src/a.rs", "<style>\na {{ text-decoration: underline 2px; }}\n</style>", /longhands/],
+    ["crates/course/lectures/src/a.rs", "<style>\na {{ text-decoration: underline 2px; }}\n</style>", /longhands/],
     ["web/editor/a.mjs", 'export default { textDecoration: "underline wavy" };', /longhands/],
     ["web/embed/a.js", "requestIdleCallback(close);", /Baseline/],
     ["web/a.js", "Promise.withResolvers();", /Baseline/],

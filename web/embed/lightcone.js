@@ -1,6 +1,6 @@
 // <lightcone-diagram>: shows a Lightcone run on any page, first as a figure, then live once it is visible. This is one classic
 // script with no dependencies and no globals. `docs/reference/embedding.md` lists its attributes.
-// The same text is a module as well (`lightcone.mjs`, written by crates/xtask/src/hosts.rs).
+// The same text is a module as well (`lightcone.mjs`, written by crates/tools/xtask/src/hosts.rs).
 //
 // The live diagram runs in a frame. Requests name absolute steps (`docs/reference/frames.md`, "Messages"), so a step looks the same
 // however it was reached. A figure replaces the frame until it has drawn, and always in print. Labs have figures as files.

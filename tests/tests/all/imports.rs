@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The folders of `crates/diagram/src`, in order. Each may use itself and those before it.
+/// The folders of `crates/pictures/diagram/src`, in order. Each may use itself and those before it.
 const STAGES: [&str; 6] = ["base", "content", "layout", "shapes", "svg", "audit"];
 /// The folders of `web/src`, likewise.
 const LAYERS: [&str; 6] = ["base", "state", "render", "sandbox", "player", "routes"];
@@ -83,7 +83,7 @@ fn assert_order(source: &str, folders: &[&str]) {
 
 #[test]
 fn a_stage_of_the_diagram_uses_only_earlier_stages() {
-    assert_order("crates/diagram/src", &STAGES);
+    assert_order("crates/pictures/diagram/src", &STAGES);
 }
 
 #[test]

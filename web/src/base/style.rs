@@ -1,5 +1,5 @@
 //! Installs the stylesheets, which live beside their components. The build puts them into the page's JavaScript
-//! (`crates/xtask/src/sheets.rs`), so that editing one recompiles no Rust.
+//! (`crates/tools/xtask/src/sheets.rs`), so that editing one recompiles no Rust.
 //!
 //! The page's content security policy forbids `<style>` elements and `style` attributes. So sheets are added through
 //! `adoptedStyleSheets`, and inline styles are set as a property (`~style={…}`).

@@ -5,7 +5,7 @@
 //! elsewhere: if a worker fails, another takes its piece. Once no worker is left, the page's own thread tries the
 //! remaining pieces in short slices.
 //!
-//! Each worker runs another instance of the page's WebAssembly program (`crates/xtask/src/worker.js`).
+//! Each worker runs another instance of the page's WebAssembly program (`crates/tools/xtask/src/worker.js`).
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;

@@ -9,7 +9,7 @@ use lightcone_test_data::needs_node;
 
 use crate::common::lightcone;
 
-const RIGHT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../maelstrom/tests/nodes/right.mjs");
+const RIGHT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../inputs/maelstrom/tests/nodes/right.mjs");
 
 fn test(name: &str, flags: &str) -> (Command, PathBuf) {
     let folder = env::temp_dir().join(format!("lightcone-maelstrom-{name}-{}", process::id()));

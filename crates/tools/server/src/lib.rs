@@ -5,7 +5,7 @@ mod failure;
 mod files;
 mod response;
 #[cfg(test)]
-#[path = "../../../xtask/src/scratch.rs"]
+#[path = "../../xtask/src/scratch.rs"]
 mod scratch;
 mod serve;
 mod site;

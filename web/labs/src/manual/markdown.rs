@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::{element_id, title};
 
-const LABS_DIRECTORY: &str = "crates/labs/labs/";
+const LABS_DIRECTORY: &str = "crates/course/labs/labs/";
 
 /// Renders the HTML that the manual may hold: an anchor, and a line break in a table's cell.
 fn inline_html(tag: &str) -> Html {

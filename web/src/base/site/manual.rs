@@ -1,9 +1,9 @@
-//! The manual's text: the pages of `docs/`, which the build puts into one file (`crates/xtask/src/manual.rs`).
+//! The manual's text: the pages of `docs/`, which the build puts into one file (`crates/tools/xtask/src/manual.rs`).
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_labs::has_all_words;
+use lightcone_labs::search::has_all_words;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use serde::Deserialize;
 use yew::platform::spawn_local;
@@ -17,7 +17,7 @@ pub const ROUTE: &str = "manual";
 /// The name of the page that lists the others.
 pub const CONTENTS: &str = "readme";
 pub const GLOSSARY: &str = "glossary";
-const GLOSSARY_PATH: &str = "crates/labs/src/glossary.toml";
+const GLOSSARY_PATH: &str = "crates/course/labs/src/glossary.toml";
 const EXCERPT_WORDS: usize = 18;
 
 #[derive(Deserialize, PartialEq)]

@@ -1,4 +1,4 @@
-//! Downloads the demos, which the build collects (`crates/xtask/src/demos.rs`).
+//! Downloads the demos, which the build collects (`crates/tools/xtask/src/demos.rs`).
 
 use yew::platform::spawn_local;
 

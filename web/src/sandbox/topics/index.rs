@@ -1,4 +1,4 @@
-//! Downloads the labs' prose (`crates/xtask/src/course.rs`) and the demos, and indexes them, once for each tab.
+//! Downloads the labs' prose (`crates/tools/xtask/src/course.rs`) and the demos, and indexes them, once for each tab.
 
 use std::sync::OnceLock;
 

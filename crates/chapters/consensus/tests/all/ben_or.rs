@@ -165,7 +165,7 @@ fn an_adversary_who_sees_everything_loses_to_the_coin_as_soon_as_all_coins_agree
     let rounds: Vec<u64> = (0..runs).map(|seed| adversary(seed, "flip", 60).0.expect("it loses")).collect();
     // The adversary loses once all three coins agree, which has probability 1/4 per round. Round 1 uses the inputs
     // instead of coins, so a run is undecided after round r with probability (3/4)^(r - 1).
-    let lab = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/labs/agree/ben-or.md");
+    let lab = concat!(env!("CARGO_MANIFEST_DIR"), "/../../course/labs/labs/agree/ben-or.md");
     let lab = std::fs::read_to_string(lab).expect("the lab is there");
     for round in 2..=10 {
         let undecided = rounds.iter().filter(|&&decided| decided > round).count() as f64;

@@ -22,7 +22,7 @@ const TABLES: [&str; 9] = [
 ];
 
 /// The labs whose programs a case can run.
-const LABS: [(&str, &str); 1] = [("dht/chord", include_str!("../../../../../labs/labs/dht/chord.md"))];
+const LABS: [(&str, &str); 1] = [("dht/chord", include_str!("../../../../labs/labs/dht/chord.md"))];
 
 static TOPICS: LazyLock<Result<BTreeMap<String, Vec<Case>>, toml::de::Error>> = LazyLock::new(|| {
     let mut topics = BTreeMap::new();

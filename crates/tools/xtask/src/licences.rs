@@ -25,7 +25,7 @@ const IN_CHECKOUT: [(&str, &str); 4] = [
     ("Lightcone: MIT", "LICENSE-MIT"),
     ("Lightcone: Apache-2.0", "LICENSE-APACHE"),
     ("The font Lightcone Sans", "LICENSE-OFL"),
-    ("The font DejaVu Sans", "crates/raster/fonts/LICENSE"),
+    ("The font DejaVu Sans", "crates/pictures/raster/fonts/LICENSE"),
 ];
 
 /// The cargo arguments that list the crates linked into the `lightcone` binary or the page. `cargo metadata` alone

@@ -64,7 +64,7 @@ impl Project {
     }
 
     pub fn course(&self) -> PathBuf {
-        self.root.join("crates").join("labs").join("labs")
+        self.root.join("crates").join("course").join("labs").join("labs")
     }
 
     /// Returns the folder for installed tools: the user's cache, shared by all checkouts, or else `.tools` in this one.

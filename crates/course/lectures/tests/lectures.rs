@@ -8,7 +8,7 @@ use lightcone_lectures::{Beat, Item, LabBeat, Lecture, course, is_lecture};
 use lightcone_protocols::all;
 
 fn example() -> &'static str {
-    let manual = include_str!("../../../docs/reference/teaching.md");
+    let manual = include_str!("../../../../docs/reference/teaching.md");
     manual.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example")
 }
 
@@ -71,7 +71,7 @@ fn the_course_has_every_lab_once_in_lectures_of_about_an_hour() {
     let items: Vec<Item> = lectures.iter().flat_map(|lecture| lecture.items.clone()).collect();
     for lab in lightcone_labs::course() {
         let count = items.iter().filter(|item| **item == Item::lab(lab)).count();
-        assert_eq!(count, 1, "{} in crates/lectures/src/course.txt", lab.id);
+        assert_eq!(count, 1, "{} in crates/course/lectures/src/course.txt", lab.id);
     }
     assert_eq!(lectures[30].title, "Rollouts, chaos and retry storms", "later lectures are appended");
     for lecture in &lectures {

@@ -25,7 +25,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     } else {
         (named, usize::MAX)
     };
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/gallery");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../target/gallery");
     fs::create_dir_all(&folder)?;
 
     let mut page = "<!DOCTYPE html><meta charset=utf-8><title>Gallery</title>\n".to_owned();

@@ -71,7 +71,7 @@ mod tests {
 
     #[test]
     fn each_path_exists_and_leaves_the_story_on() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/browser");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/browser");
         for name in PATH_FILES {
             let text = fs::read_to_string(folder.join(format!("{name}.test.mjs"))).expect(name);
             assert!(!text.contains("turnStoryOff"), "{name}");

@@ -126,7 +126,7 @@ fn a_sketch_is_told_from_a_log() {
 
 #[test]
 fn the_examples_of_the_manual_run() {
-    let blocks = include_str!("../../../../docs/reference/sketches.md").split("```text\n").skip(1);
+    let blocks = include_str!("../../../../../docs/reference/sketches.md").split("```text\n").skip(1);
     let events: Vec<usize> =
         blocks.map(|block| run(block.split("```").next().unwrap()).trace().order().len()).collect();
     assert_eq!(events, [7, 6, 6]);

@@ -44,7 +44,7 @@ pub(super) fn core_stage(project: &Project) -> StageResult {
     if result.passed() && found < CORE_TESTS.len() as u64 {
         result = result.and(StageResult::of_step(Err(Failure::Missing {
             thing: "a test of the stage `core`".to_owned(),
-            remedy: "correct its name in crates/xtask/src/test/first_tier.rs".to_owned(),
+            remedy: "correct its name in crates/tools/xtask/src/test/first_tier.rs".to_owned(),
         })));
     }
     result

@@ -44,7 +44,7 @@ fn readers_get_every_order_unless_the_choices_form_a_scale() {
 #[test]
 fn always_taking_the_same_place_is_no_better_than_guessing() {
     // Use recorded answers to avoid running every lab.
-    let recorded = include_str!("../../../course/exercises/tests/all/released/course.hand-in.json");
+    let recorded = include_str!("../../../exercises/tests/all/released/course.hand-in.json");
     let recorded: serde_json::Value = serde_json::from_str(recorded).unwrap();
     let (mut shuffled, mut scales) = ([0; 9], [0; 9]);
     for (id, lab) in labs() {

@@ -163,7 +163,7 @@ mod tests {
             package("sim", "crates/sim", &["rand"]),
             package("consensus", "crates/chapters/consensus", &["sim"]),
             package("protocols", "crates/protocols", &["consensus"]),
-            package("labs", "crates/labs", &["protocols"]),
+            package("labs", "crates/course/labs", &["protocols"]),
             package("cli", "crates/cli", &["labs"]),
             package("check", "crates/check", &["dev protocols"]),
             package("lightcone-web", "web", &["protocols"]),
