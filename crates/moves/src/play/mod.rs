@@ -139,7 +139,7 @@ impl<'a> Player<'a> {
         moves: &[Move],
         unchanged: usize,
     ) -> Result<Player<'a>, Stuck> {
-        let mut played = records(&scenario).map_err(Stuck::at(0))?;
+        let mut played = records(&scenario);
         // An unchanged move that overlaps a later one is played again too. So is the boot, whose end no record may have.
         let is_apart = |&place: &usize| {
             moves.get(place).is_none_or(|it| it.start == Start::Afterwards)
