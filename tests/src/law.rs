@@ -1,11 +1,10 @@
 //! Checks the light-cone law: the runs before and after an edit must be identical outside the edit's cone.
 
-use lightcone_sim::cone::Cone;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::causality::cone::Cone;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
+use lightcone_sim::{NodeId, ProtocolEntry, Session};
 
 use crate::run::{json, whole};
 

@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, ClockSpec, Entry, Latency, Scenario, WorkloadMode};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EntryId, EventId, MsgId, TimerId};
+use lightcone_sim::scenario::{ClockSpec, Entry, Latency, WorkloadMode};
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 

@@ -1,9 +1,8 @@
 //! Helpers that compute whole runs, at once or in batches.
 
 use lightcone_protocols::{all, find};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Progress;
+use lightcone_sim::{ProtocolEntry, Scenario, Session};
 
 /// A run with more events counts as non-terminating.
 const MAX_EVENTS: u64 = 1_000_000;

@@ -18,10 +18,8 @@ use std::fmt;
 use std::ops::Range;
 
 use ecow::EcoString;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::runs::{RunHistory, history_of};
 use address::Addresses;
@@ -38,7 +36,6 @@ pub enum Fate {
     /// No response came in time, or the response came from a server on the other side of a partition.
     TooLate,
 }
-
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request {

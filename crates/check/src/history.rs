@@ -3,7 +3,6 @@
 use ecow::EcoString;
 use serde_json::Value;
 
-
 /// The argument that marks a final `read`, which must see all earlier writes even if other reads may be stale
 /// (Maelstrom's `:final? true`).
 pub const FINAL: &str = "final";

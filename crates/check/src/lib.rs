@@ -34,16 +34,16 @@
 
 pub mod assumptions;
 pub mod availability;
-pub mod history;
+mod history;
 pub mod linear;
 pub mod map;
 pub mod memory;
-pub mod model;
+mod model;
 pub mod read;
 pub mod runs;
 pub mod staleness;
 pub mod transactions;
-pub mod verdict;
+mod verdict;
 pub mod workloads;
 pub mod write;
 
@@ -51,8 +51,7 @@ mod judge;
 mod objects;
 mod value;
 
-pub use history::{History, OpStatus, Operation};
+pub use history::{CAS_MISMATCH, FINAL, History, OpStatus, Operation};
 pub use judge::{BadHistory, Budget, Question, Report, judge};
-pub use model::{Data, Model};
+pub use model::{Data, Model, UnknownName};
 pub use verdict::{Edge, Evidence, Point, Relation, Verdict};
-

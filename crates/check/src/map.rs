@@ -15,7 +15,6 @@ use crate::judge::Report;
 use crate::model::Model;
 use crate::verdict::Verdict;
 
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Family {
     /// Transactions, each of several operations on several objects.

@@ -5,20 +5,18 @@
 use std::collections::BTreeMap;
 
 use ecow::EcoString;
-use lightcone_sim::call::{CallStatus, Request, Returned, TypedCall};
-use lightcone_sim::given::EARLIER_CALL;
-use lightcone_sim::ids::{EventId, NodeId, OpId};
+use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::call::{CallStatus, Request, Returned, TypedCall};
+use lightcone_sim::protocol::given::EARLIER_CALL;
 use lightcone_sim::trace::OpRecord;
+use lightcone_sim::{NodeId, Ns, Session};
 use serde_json::{Value, json};
 
 use crate::history::{CAS_MISMATCH, FINAL, History, OpStatus, Operation};
 use crate::model::Data;
 
 mod transactions;
-
 
 /// A run's history, with each operation mapped back to the run.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -12,7 +12,6 @@ use serde_json::Value;
 
 use crate::history::{History, OpStatus, Operation};
 
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAge {
     /// An index into [`History::operations`].

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use clap::{Parser, Subcommand};
 use lightcone_formats::export::Format as Export;
 use lightcone_formats::schema::Schema;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 pub(crate) use self::grade::GradeArgs;
 pub(crate) use self::measure::{MeasureArgs, quantity};

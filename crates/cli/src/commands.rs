@@ -28,7 +28,7 @@ pub(crate) mod slides;
 mod state;
 mod story;
 
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::Streams;
 use crate::args::Command;

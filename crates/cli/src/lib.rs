@@ -29,7 +29,7 @@ use std::ffi::OsString;
 use std::io::{Read, Write};
 
 use clap::FromArgMatches;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::failure::{Code, Failure};
 use crate::files::Files;

@@ -253,4 +253,4 @@ fn file_name(path: &str) -> &str {
     name.filter(|_| path != "-").unwrap_or("log")
 }
 
-pub(crate) static ENTRY: lightcone_sim::registry::ProtocolEntry = recorded::ENTRY;
+pub(crate) static ENTRY: lightcone_sim::ProtocolEntry = recorded::ENTRY;

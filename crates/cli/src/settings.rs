@@ -2,11 +2,11 @@
 
 use std::borrow::Borrow;
 
-use lightcone_sim::program;
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
+use lightcone_sim::protocol::{TRANSPORT, program};
 use lightcone_sim::scenario::named::NamedEntries;
-use lightcone_sim::scenario::{Scenario, spelling};
+use lightcone_sim::scenario::spelling;
 use lightcone_sim::validate::is_common_param;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde_json::{Map, Value};
 
 use crate::args::{SourceArgs, Transport};

@@ -7,12 +7,11 @@ use lightcone_formats::evidence::Evidence;
 use lightcone_formats::link::Document;
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Entry, Target};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::stretch;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::stretch;
+use lightcone_sim::scenario::{Entry, Target};
+use lightcone_sim::session::Progress;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Action, Ns, ProtocolEntry, Session};
 
 use crate::args::Budget;
 use crate::failure::{Code, Failure};
@@ -76,7 +75,8 @@ impl<'a> Simulation<'a> {
             let work = session.trace().order().len() as u64 + session.simulation().effort();
             let progress = session.run_until(document.scenario.until, portion);
             let has_run_away = session.simulation().runaway().is_some();
-            let done = (session.trace().order().len() as u64 + session.simulation().effort()).saturating_sub(work);
+            let done =
+                (session.trace().order().len() as u64 + session.simulation().effort()).saturating_sub(work);
             left -= if has_run_away { done.min(portion) } else { portion };
             if progress == Progress::Done || left == 0 || has_run_away && is_guarded {
                 break progress;

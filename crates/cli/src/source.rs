@@ -4,15 +4,14 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use lightcone_exercises::program::Problem;
 use lightcone_decode::Text;
+use lightcone_exercises::program::Problem;
 use lightcone_formats::import::{Kind, foreign};
 use lightcone_formats::link::picture::{from_picture, is_picture};
 use lightcone_formats::link::{self, Document};
-use lightcone_sim::program;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::program;
 use lightcone_sim::scenario::named::NamedEntries;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use lightcone_sketch::Diagram;
 
 use crate::Streams;

@@ -3,11 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::{Protocol, Status, View};
-use lightcone_sim::session::Session;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::protocol::{Status, View};
+use lightcone_sim::{NodeId, Nodes, Ns, Protocol, Session};
 
 use crate::played;
 

@@ -1,6 +1,6 @@
 //! The choices that lead from one state to the next.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 /// An action that the search can take in a state. Messages and timers are identified by their numbers in a
 /// [`crate::Space`].

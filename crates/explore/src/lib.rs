@@ -1,6 +1,6 @@
 //! A model checker: explores every schedule of a small system, and finds the shortest run that violates a property.
 //!
-//! The explorer runs the same [`lightcone_sim::protocol::Protocol`]s as the simulator, but without time. Any message in
+//! The explorer runs the same [`lightcone_sim::Protocol`]s as the simulator, but without time. Any message in
 //! flight may arrive next, any pending timer may fire, and any client may make its next call. Within the [`Budgets`],
 //! messages are lost or duplicated, nodes crash and links are cut. [`Search`] is breadth first by default, so the first
 //! violation that it finds is a shortest one; [`story`] turns that into an ordinary scenario. Read `search.rs` first,
@@ -8,7 +8,7 @@
 //!
 //! # States
 //!
-//! A state holds only the data that affects future behaviour (see [`lightcone_sim::single_step::Local`]). [`Space`]
+//! A state holds only the data that affects future behaviour (see [`lightcone_sim::exploration::single_step::Local`]). [`Space`]
 //! interns node states, messages and step results. So a system state is a short list of numbers, and each step of a
 //! node is computed once and then cached.
 //!

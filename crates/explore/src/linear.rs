@@ -8,10 +8,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_sim::explored::{Contents, Object};
+use lightcone_sim::exploration::explored::{Contents, Object};
 use lightcone_sim::ids::EventId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
+use lightcone_sim::{Protocol, Run};
 
 /// A call: the number of its client, and a number by which `Perform` looks up its operation.
 pub(crate) type Call = (u16, u32);
@@ -136,4 +135,3 @@ pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[ClientEvent<
         }
     })
 }
-

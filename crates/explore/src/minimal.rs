@@ -5,7 +5,7 @@
 //! Failure-Inducing Input*, IEEE TSE 2002). Then independent actions, whose order is arbitrary, are moved next to their
 //! causes.
 
-use lightcone_sim::explored::{Broken, Explored};
+use lightcone_sim::exploration::explored::{Broken, Explored};
 
 use crate::choice::{Choice, Intervention, Move};
 use crate::search::Counterexample;

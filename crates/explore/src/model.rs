@@ -5,11 +5,10 @@
 
 use std::any::Any;
 
-use lightcone_sim::explored::{Broken, Contents, Milestone, Names};
-use lightcone_sim::ids::{MsgId, NodeId, TimerId};
-use lightcone_sim::session::Session;
-use lightcone_sim::single_step::Answers;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Broken, Contents, Milestone, Names};
+use lightcone_sim::exploration::single_step::Answers;
+use lightcone_sim::ids::{MsgId, TimerId};
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::tables::{Input, Tables};
 

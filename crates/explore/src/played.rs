@@ -1,14 +1,10 @@
 //! Simulator runs, used to start a search mid-run and to replay a counterexample.
 
-use lightcone_sim::current::Traffic;
-use lightcone_sim::explored::{Explored, Milestone};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::exploration::current::Traffic;
+use lightcone_sim::exploration::explored::{Explored, Milestone};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::Start as StartRun;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::Start as StartRun;
+use lightcone_sim::{NodeId, Ns, Run, Scenario, Session};
 
 /// Type-erased functions that start and inspect the runs of one protocol.
 #[derive(Clone, Copy)]
@@ -20,7 +16,7 @@ pub struct Runs {
 
 impl Runs {
     /// `start` must start runs of protocol `P`. It is a parameter to save compile time: every crate that instantiates
-    /// [`lightcone_sim::registry::start`] compiles the engine for `P` again, so callers should pass an existing
+    /// [`lightcone_sim::protocol::start_session`] compiles the engine for `P` again, so callers should pass an existing
     /// instantiation.
     pub const fn of<P: Explored>(start: StartRun) -> Runs {
         Runs { start, milestones: milestones::<P>, traffic: |run| typed::<P>(run).traffic() }

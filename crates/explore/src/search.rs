@@ -12,7 +12,7 @@ mod parallel;
 mod visited;
 mod walk;
 
-use lightcone_sim::explored::Explored;
+use lightcone_sim::exploration::explored::Explored;
 
 pub use self::any::AnySearch;
 use self::exploration::Exploration;

@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
 
-use lightcone_sim::current::Traffic;
-use lightcone_sim::explored::{Explored, Milestone};
-use lightcone_sim::registry;
-use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::exploration::current::Traffic;
+use lightcone_sim::exploration::explored::{Explored, Milestone};
+use lightcone_sim::protocol::start_session;
 use lightcone_sim::session::Progress;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 
 use crate::played::Runs;
 
@@ -21,7 +20,7 @@ pub struct Start<P: Explored> {
 impl<P: Explored> Start<P> {
     /// Runs a scenario up to and including `at`. Fails with an explanation if a search cannot start there.
     pub fn of(scenario: &Scenario, at: Ns) -> Result<Start<P>, String> {
-        let any = AnyStart::of(&Runs::of::<P>(registry::start::<P>), scenario, at)?;
+        let any = AnyStart::of(&Runs::of::<P>(start_session::<P>), scenario, at)?;
         Ok(Start { any, protocol: PhantomData })
     }
 

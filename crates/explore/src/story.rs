@@ -7,11 +7,11 @@
 use std::fmt;
 
 use lightcone_sim::clock::MIN_DRIFT_PPM;
-use lightcone_sim::explored::{Explored, LINEARIZABLE};
-use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
-use lightcone_sim::scenario::{Action, ClockSpec, Entry, Latency, Network as Links, Scenario};
-use lightcone_sim::session::{PendingItem, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Explored, LINEARIZABLE};
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
+use lightcone_sim::scenario::{ClockSpec, Entry, Latency, Network as Links};
+use lightcone_sim::session::PendingItem;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::assumptions::{Network, Watched};
 use crate::choice::{Choice, Intervention};
@@ -31,7 +31,6 @@ impl fmt::Display for ReplayError {
 }
 
 impl std::error::Error for ReplayError {}
-
 
 /// The time between two steps of the replay.
 const STEP_INTERVAL: Ns = Ns::ms(20);

@@ -4,8 +4,9 @@
 //!
 //! The typed values live in the `Model`. The search's inner loop uses these tables instead.
 
-use lightcone_sim::explored::Milestone;
-use lightcone_sim::ids::{EntryId, NodeId, Nodes};
+use lightcone_sim::exploration::explored::Milestone;
+use lightcone_sim::ids::EntryId;
+use lightcone_sim::{NodeId, Nodes};
 
 use crate::assumptions::{Network, Watched};
 use crate::intern::{Interner, Lists, Memo, Numbering};
@@ -77,7 +78,7 @@ pub(crate) struct LocalInfo {
     /// Whether the node shows the value that `Watched::Shown` looks for.
     pub shows: bool,
     pub ticks: u8,
-    /// A bit mask of the [`lightcone_sim::explored::Explored::SOMETIMES`] properties that this state satisfies.
+    /// A bit mask of the [`lightcone_sim::exploration::explored::Explored::SOMETIMES`] properties that this state satisfies.
     pub sometimes: u32,
 }
 

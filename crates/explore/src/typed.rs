@@ -6,12 +6,11 @@
 use std::any::Any;
 use std::fmt::{Debug, Display};
 
-use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, World};
-use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId, OpSource, TimerId};
-use lightcone_sim::protocol::{Parts, Effect, View};
-use lightcone_sim::session::Session;
-use lightcone_sim::single_step::{Answers, Local, Trigger, step};
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Broken, Contents, Explored, Milestone, Names, World};
+use lightcone_sim::exploration::single_step::{Answers, Local, Trigger, step};
+use lightcone_sim::ids::{MsgId, OpId, OpSource, TimerId};
+use lightcone_sim::protocol::{Effect, Parts, View};
+use lightcone_sim::{NodeId, Nodes, Ns, Session};
 
 use crate::assumptions::{Narrowed, Watched};
 use crate::intern::{number_of, print_of, scattered};
@@ -179,9 +178,10 @@ impl<P: Explored> Typed<P> {
             }
         }
         let shows = match (&tables.watched, &local.state) {
-            (Watched::Shown(shown), Some(state)) if counts && !me.is_client() => {
-                shown.is_in(Parts::pictures(protocol).status(state, &local.stable), &|| Parts::pictures(protocol).view(state, &local.stable))
-            }
+            (Watched::Shown(shown), Some(state)) if counts && !me.is_client() => shown
+                .is_in(Parts::pictures(protocol).status(state, &local.stable), &|| {
+                    Parts::pictures(protocol).view(state, &local.stable)
+                }),
             _ => false,
         };
         let about = LocalInfo {
@@ -383,7 +383,8 @@ impl<P: Explored> Model for Typed<P> {
 
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>) {
         let (place, local) = &self.locals[local as usize];
-        let view = local.state.as_ref().map(|state| Parts::pictures(&self.protocol).view(state, &local.stable));
+        let view =
+            local.state.as_ref().map(|state| Parts::pictures(&self.protocol).view(state, &local.stable));
         (usize::from(*place), fields_of(view))
     }
 

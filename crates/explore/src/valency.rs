@@ -6,17 +6,16 @@
 //! to another bivalent state. By Lemma 3, such a path exists if the protocol tolerates one crash. So every event
 //! eventually happens and no node crashes, yet no node decides.
 //!
-//! The decisions are the `is` values of one property's milestones ([`lightcone_sim::explored::Milestone`]).
+//! The decisions are the `is` values of one property's milestones ([`lightcone_sim::exploration::explored::Milestone`]).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
 
-use lightcone_sim::explored::Explored;
+use lightcone_sim::exploration::explored::Explored;
 
 use crate::choice::{Choice, Intervention};
 use crate::search::Counterexample;
 use crate::space::{Batch, Space, StateSpace};
-
 
 /// The decisions that are reachable from a state.
 #[derive(Clone, Debug, PartialEq, Eq)]

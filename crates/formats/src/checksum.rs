@@ -8,9 +8,8 @@ use std::fmt;
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Ns, Session};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::text::{from_hex, to_hex};

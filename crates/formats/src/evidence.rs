@@ -8,12 +8,11 @@ use std::hash::Hasher;
 use lightcone_diagram::View;
 use lightcone_sim::ask::{Question, Subject};
 use lightcone_sim::hash::PortableHasher;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::program;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Nodes, Session};
 
 /// Unique names for a run's nodes. Hosts of a recorded log keep their names. Simulated nodes are A, B, …, as in all
 /// other text about the run.

@@ -19,4 +19,3 @@ mod spans;
 #[doc(hidden)]
 pub mod text;
 pub mod zip;
-

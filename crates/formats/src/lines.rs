@@ -13,9 +13,8 @@ use std::slice;
 use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventRecord, FateKind, MessageRecord, Trace};
+use lightcone_sim::{Ns, Session};
 
 #[derive(Clone, Copy, Debug)]
 pub enum Line<'a> {

@@ -34,10 +34,9 @@ mod readable;
 use std::fmt;
 
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::program;
 use lightcone_sim::scenario::named::NamedEntries;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde_json::{Map, Value};
 
 pub use self::comments::is_commented_scenario;
@@ -118,7 +117,7 @@ impl Document {
             }
             return;
         }
-        self.scenario.until = lightcone_sim::time::Ns::ZERO;
+        self.scenario.until = lightcone_sim::Ns::ZERO;
         (entry.info.fit)(&mut self.scenario);
         self.playhead.get_or_insert(Key::end_of(self.scenario.until));
         self.view.entry("scale").or_insert_with(|| "true".into());

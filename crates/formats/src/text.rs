@@ -1,6 +1,6 @@
 //! Small pieces of text: one-line excerpts, exact times, percent-encoding.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
 /// The maximum number of characters of input quoted in an error.

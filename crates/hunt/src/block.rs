@@ -10,11 +10,9 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use lightcone_sim::promise::{Guarantee, Hazard};
+use lightcone_sim::protocol::promise::{Guarantee, Hazard};
 use lightcone_sim::runaway::Onset;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario, Session};
 use serde::{Deserialize, Serialize};
 
 use crate::coverage::{Moments, Situation};

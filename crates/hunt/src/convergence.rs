@@ -2,12 +2,10 @@
 //!
 //! A protocol promises it as the model `convergence of FIELD`, with a field of its servers' view.
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 
 use crate::coverage::servers;
 use crate::deadline;

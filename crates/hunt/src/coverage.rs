@@ -5,12 +5,11 @@
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogItem, Status, Weight};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, Trace};
+use lightcone_sim::{NodeId, Ns, Session};
 
 /// Logs are compared up to this entry.
 const LONGEST_LOG: u64 = 150;
@@ -98,7 +97,8 @@ impl Moments {
     pub fn of(session: &dyn Session, from: Ns) -> Moments {
         let trace = session.trace();
         let (mut moments, mut sent_by_kind) = (Moments::default(), SentByKind::new());
-        let has_rare_ops = session.simulation().promises().is_some_and(|promises| !promises.rare_ops.is_empty());
+        let has_rare_ops =
+            session.simulation().promises().is_some_and(|promises| !promises.rare_ops.is_empty());
         for &id in trace.order() {
             let Some(event) = trace.event(id) else { continue };
             let (moment, is_own) = ((event.at(), id), event.at() >= from);

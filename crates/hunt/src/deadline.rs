@@ -1,13 +1,11 @@
 //! Judges a protocol on its own deadline: the time after the last fault and write by which it must have settled.
 
-use lightcone_sim::call::CallStatus;
 use lightcone_sim::ids::{EventId, OpSource};
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::call::CallStatus;
+use lightcone_sim::protocol::promise::{Hazard, Promises};
 use lightcone_sim::trace::OpRecord;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 
 use crate::trial::Evidence;
 use crate::{script, service};

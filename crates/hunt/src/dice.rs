@@ -1,6 +1,6 @@
 //! Seeded random choices.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 

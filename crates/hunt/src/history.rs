@@ -6,10 +6,9 @@ use lightcone_check::runs::{self, RunHistory};
 use lightcone_check::{Budget, History, Model, Question, Verdict};
 use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Guarantee;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Guarantee;
 use lightcone_sim::trace::{EventKind, Trace};
+use lightcone_sim::{Ns, Session};
 use serde_json::Value;
 
 use crate::model_name;

@@ -1,13 +1,10 @@
 //! The configuration of a hunt: a scenario, and the parts of it that may vary.
 
-use lightcone_sim::given::{Given, START};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::program;
-use lightcone_sim::promise::{Guarantee, Hazards, Promises};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::given::{Given, START};
+use lightcone_sim::protocol::program;
+use lightcone_sim::protocol::promise::{Guarantee, Hazards, Promises};
 use lightcone_sim::validate::BadScenario;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario};
 use serde::{Deserialize, Serialize};
 
 use crate::block::{BLOCK, Block};

@@ -52,4 +52,3 @@ pub use story::{Line, story, system};
 pub use trial::{Failure, Finding, Judgement, judge, judge_history, judge_models};
 pub use unserved::{Unserved, unserved};
 pub use untimed::Cue;
-

@@ -1,6 +1,6 @@
 //! Parses the name in a [`Guarantee::Model`], which a protocol declares as text.
 
-use lightcone_sim::promise::Guarantee;
+use lightcone_sim::protocol::promise::Guarantee;
 
 /// The field that servers must agree on, if the guarantee is `convergence of FIELD`.
 pub(crate) fn converging_field(guarantee: Guarantee) -> Option<&'static str> {

@@ -1,11 +1,9 @@
 //! Finds a quorum that still works during a permanent fault.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Promises;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::coverage::servers;
 

@@ -1,11 +1,10 @@
 //! Turns a *runaway*, in which a program's messages or timers multiply or loop without end, into a failure.
 
 use lightcone_sim::ids::TimerId;
-use lightcone_sim::promise::{Guarantee, Hazards};
+use lightcone_sim::protocol::promise::{Guarantee, Hazards};
 use lightcone_sim::runaway::Onset;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Cause;
-use lightcone_sim::words;
+use lightcone_sim::{Session, words};
 
 use crate::trial::Failure;
 

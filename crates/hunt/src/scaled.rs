@@ -2,10 +2,8 @@
 //! deadline passes, and clients read at every server that is up. So no later write can hide the damage that a fault
 //! did.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::{Guarantee, Hazards, Promises};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::{Guarantee, Hazards, Promises};
+use lightcone_sim::{NodeId, Ns, Scenario};
 
 use crate::block::Tally;
 use crate::dice::Dice;

@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::{EntryId, MsgId, NodeId, TimerId};
-use lightcone_sim::scenario::{Action, Entry, How, Scenario, Target};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EntryId, MsgId, TimerId};
+use lightcone_sim::scenario::{Entry, How, Target};
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 /// The copy number in the id of a message that the network duplicated at random. A scripted duplicate has this number
 /// plus its entry's id.

@@ -1,13 +1,11 @@
 //! Judges service during faults and after healing.
 
-use lightcone_sim::call::{Access, CallStatus, Request};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::call::{Access, CallStatus, Request};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
 use lightcone_sim::trace::{EventKind, OpRecord, Trace};
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 
 use crate::trial::Evidence;
 use crate::{coverage, deadline, quorum, script};

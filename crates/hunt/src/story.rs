@@ -2,15 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
-use lightcone_sim::program;
-use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::{Action, LinkSpec, Scenario, Words};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
+use lightcone_sim::protocol::{Weight, program};
+use lightcone_sim::scenario::{LinkSpec, Words};
 use lightcone_sim::trace::EventKind;
-use lightcone_sim::why;
 use lightcone_sim::words::{self, clock, name, reasons};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session, why};
 use serde::{Deserialize, Serialize};
 
 use crate::script::{self, Fault};
@@ -253,7 +250,8 @@ impl Words for Names<'_> {
 
     fn timer(&self, id: TimerId) -> String {
         self.0
-            .simulation().timer(id)
+            .simulation()
+            .timer(id)
             .map_or_else(|| id.to_string(), |purpose| format!("{}'s timer “{purpose}”", self.node(id.node)))
     }
 

@@ -2,13 +2,12 @@
 
 use lightcone_check::Model;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::program;
-use lightcone_sim::promise::{Guarantee, Hazards, Promise, Promises};
+use lightcone_sim::protocol::program;
+use lightcone_sim::protocol::promise::{Guarantee, Hazards, Promise, Promises};
 use lightcone_sim::runaway::Onset;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Progress;
 use lightcone_sim::validate::{BadScenario, MAX_UNTIL};
+use lightcone_sim::{Ns, Scenario, Session};
 
 use crate::hunt::Hunt;
 use crate::runaway::NO_RUNAWAY;

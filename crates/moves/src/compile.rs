@@ -1,10 +1,7 @@
 //! Plays the lines of a text, and refuses those that name a node which the run does not have.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_UNTIL;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario};
 
 use crate::model::{Deed, Move, Start};
 use crate::play::{Player, Stuck, too_long};
@@ -102,7 +99,7 @@ fn named_nodes(language: Language<'_>, one: &Move) -> Vec<NodeId> {
     match &one.deed {
         Deed::Call { op, .. } => nodes = language.servers_in(op),
         Deed::Late(which, _) | Deed::About(which, ..) => filters.push(which),
-        Deed::Fault(lightcone_sim::scenario::Action::Byzantine { to, .. }) => nodes.extend(to),
+        Deed::Fault(lightcone_sim::Action::Byzantine { to, .. }) => nodes.extend(to),
         _ => {}
     }
     if let Start::After(which, _) = &one.start {

@@ -1,10 +1,8 @@
 //! A demo of a timed run. Its first line names one of the protocol's examples, and its other lines only let time pass.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_UNTIL;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 
 use crate::BadMoves;
 use crate::model::{Deed, Move, letters};

@@ -1,14 +1,11 @@
 //! Turns a *gesture*, something that a person does at the playhead, into a new move or into a change of an existing
 //! one. `model.rs` defines a move's *reach* and *exceptions*, and *late* messages.
 
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::moves::PlayedMove;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
 
 use crate::model::{CrashInStep, Deed, Fate, Messages, Move, Start, Treatment};
 use crate::play::{Made, Player, Stuck, late_messages, records, timer_deed, timer_words, too_long};

@@ -27,8 +27,7 @@ mod text;
 
 use std::fmt;
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 pub use self::advice::{Checked, check, offers};
 pub use self::gesture::{Demo, Edit, Gesture, under_way};

@@ -2,11 +2,9 @@
 //! node's messages. An exception makes certain messages of the move arrive, be lost, or be *late*: held back until a
 //! later move delivers or loses them.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::Action;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::scenario::demo::Remark;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Move {

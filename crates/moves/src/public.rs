@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::Puzzle;
 use crate::text::{Lines, remark_line, statements};

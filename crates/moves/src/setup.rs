@@ -1,12 +1,9 @@
 //! The "tidy" run on which moves are played: no faults, no workload and, by default, a constant latency. Also reads and
 //! writes the first line of a text, which changes these settings.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, CutRule, Entry, Latency, Network, Scenario, spelling};
-use lightcone_sim::sorted;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{CutRule, Entry, Latency, Network, spelling};
 use lightcone_sim::validate::MAX_SERVERS;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, sorted};
 use serde_json::{Map, Value};
 
 use crate::example;

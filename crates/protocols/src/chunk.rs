@@ -7,10 +7,8 @@ use std::sync::{LazyLock, OnceLock};
 
 use lightcone_building_blocks::chapter::ChapterEntry;
 pub use lightcone_building_blocks::chapter::{Fetching, NotFetched};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::recorded;
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::TRANSPORT;
+use lightcone_sim::{Protocol, ProtocolEntry, Scenario, recorded};
 
 use crate::consensus::raft::Raft;
 

@@ -7,19 +7,19 @@ use std::sync::LazyLock;
 
 use lightcone_building_blocks::chapter::ChapterEntry;
 use lightcone_building_blocks::model::Model;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 pub mod chunk;
 pub mod exploration;
 mod warnings;
 
 pub use lightcone_avoiding as avoiding_consensus;
+pub use lightcone_building_blocks as building_blocks;
 pub use lightcone_clocks as clocks;
 pub use lightcone_consensus as consensus;
 pub use lightcone_consistency as consistency;
-pub use lightcone_building_blocks as building_blocks;
-pub use lightcone_nodes as nodes;
 pub use lightcone_javascript as javascript;
+pub use lightcone_nodes as nodes;
 pub use lightcone_patterns as patterns;
 pub use lightcone_production as production;
 pub use lightcone_reference as reference;

@@ -2,10 +2,8 @@
 
 use lightcone_production::services::fields::{CALL, Field, Kind, TIER};
 use lightcone_production::services::{self, Services};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Network, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Network, Timing};
+use lightcone_sim::{Ns, Protocol, ProtocolEntry, Scenario};
 use serde_json::Value;
 
 /// A time below this was probably written without its unit, and so read as nanoseconds. That does not hold for a

@@ -102,19 +102,21 @@
 //! `own_protocol`, `raft_moves` and `find_bug`.
 
 pub mod ask;
-pub mod base;
+mod base;
 pub mod causality;
 pub mod clock;
 mod engine;
 pub mod exploration;
 pub mod measured;
+pub mod monitor;
 mod network;
+pub mod order;
 #[cfg(feature = "planted")]
 pub mod planted;
 pub mod protocol;
 pub mod recorded;
 pub mod rules;
-pub mod run;
+mod run;
 pub mod runaway;
 pub mod scenario;
 pub mod session;
@@ -124,34 +126,19 @@ pub mod skew;
 pub mod skipped;
 pub mod story;
 pub mod trace;
+pub mod validate;
 pub mod why;
 pub mod words;
 
-#[doc(inline)]
-pub use self::{
-    ids::{NodeId, Nodes},
-    protocol::{Ctx, Event, NoParams, Protocol},
-    registry::ProtocolEntry,
-    run::Run,
-    scenario::{Action, Scenario},
-    session::Session,
-    time::Ns,
-};
-
-// Import these modules by their short paths, such as `lightcone_sim::ids`. The longer paths work, but our code does not
-// use them.
-pub use base::{chance, decimal, hash, ids, pauses, sorted, time};
-pub use causality::{cone, stamp, vectors};
-pub use engine::{Growing, Steered};
-pub use exploration::{current, explored, single_step};
-pub use network::latency;
-pub use protocol::{
-    call, fact, given, illustration, layer, monitor, numbers, pictures, program, promise, registry, stretch,
-};
-pub use run::Cursor;
-pub use scenario::{faults, validate};
-pub use trace::{compare, landmarks, order};
-
-
-use network::rewrite;
-use scenario::{entry, plan, workload};
+pub use self::base::ids::node::{NodeId, Nodes};
+pub use self::base::time::{LocalNs, Ns};
+pub use self::base::{chance, decimal, hash, ids, pauses, sorted};
+pub use self::engine::{Growing, Steered};
+pub use self::network::latency;
+pub use self::protocol::ctx::Ctx;
+pub use self::protocol::machine::{Event, NoParams, Protocol};
+pub use self::protocol::registry::ProtocolEntry;
+pub use self::run::{Cursor, Run};
+pub use self::scenario::inputs::Scenario;
+pub use self::scenario::kinds::Action;
+pub use self::session::any_run::Session;

@@ -7,13 +7,12 @@
 use std::collections::BTreeMap;
 
 use crate::engine::{Engine, Factory, Untraced};
-use crate::ids::{NodeId, OpId};
-use crate::numbers::{CallResult, Gauge, Served};
+use crate::ids::OpId;
+use crate::protocol::numbers::{CallResult, Gauge, Served};
 use crate::runaway::Runaway;
-use crate::scenario::{Action, Scenario};
-use crate::session::{Progress, Session};
-use crate::time::Ns;
+use crate::session::Progress;
 use crate::validate::BadScenario;
+use crate::{Action, NodeId, Ns, Scenario, Session};
 
 /// A type-erased protocol from which new runs can be started. Returned by [`Simulation::blueprint`].
 #[derive(Clone, Copy)]

@@ -2,9 +2,8 @@
 //!
 //! Compiled only with the feature `planted`, which the page and the command line do not use.
 
+use crate::Scenario;
 use crate::order::Key;
-use crate::scenario::Scenario;
-
 
 /// A way to break the light-cone law.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

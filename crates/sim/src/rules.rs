@@ -23,10 +23,8 @@
 //! A line `> save: sentence` gives the purpose of the line with that label, and `> !may-promise: sentence` that of a false condition.
 
 use crate::ids::EventId;
-use crate::scenario::Scenario;
-use crate::session::Session;
-use crate::sorted;
 use crate::why::{self, Reason};
+use crate::{Scenario, Session, sorted};
 
 /// The longest section, in lines, that an excerpt shows whole.
 const SHORT_SECTION: usize = 16;
@@ -46,8 +44,15 @@ pub fn sign(session: &dyn Session) -> Option<String> {
 
 /// Whether the pseudocode marks any line as part of a rule that a variant leaves out: see [`Switch`].
 pub fn has_switches(session: &dyn Session) -> bool {
-    let lines = session.simulation().pseudocode().unwrap_or_default().lines().filter_map(|line| line.split_once("| "));
-    lines.flat_map(|(head, _)| words_with_prefix(head, '-')).any(|name| session.simulation().missing_rule(name).is_some())
+    let lines = session
+        .simulation()
+        .pseudocode()
+        .unwrap_or_default()
+        .lines()
+        .filter_map(|line| line.split_once("| "));
+    lines
+        .flat_map(|(head, _)| words_with_prefix(head, '-'))
+        .any(|name| session.simulation().missing_rule(name).is_some())
 }
 
 /// A rule that a variant leaves out.
@@ -202,10 +207,12 @@ pub(crate) fn purpose<'a>(session: &'a dyn Session, event: EventId, decision: &s
 
 fn field_of<'a>(session: &'a dyn Session, marks: &[Mark]) -> Option<&'a str> {
     let scenario = session.scenario();
-    session.simulation().pseudocode()?.lines().rev().filter_map(|line| line.split_once("| ")).find_map(|(head, code)| {
-        let field = words_with_prefix(head, '?').next()?;
-        (suits_params(head, scenario) && Line::read(head, code, session, marks)?.is_lit).then_some(field)
-    })
+    session.simulation().pseudocode()?.lines().rev().filter_map(|line| line.split_once("| ")).find_map(
+        |(head, code)| {
+            let field = words_with_prefix(head, '?').next()?;
+            (suits_params(head, scenario) && Line::read(head, code, session, marks)?.is_lit).then_some(field)
+        },
+    )
 }
 
 fn suits_params(head: &str, scenario: &Scenario) -> bool {

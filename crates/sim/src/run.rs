@@ -3,17 +3,16 @@
 use std::any::Any;
 use std::marker::PhantomData;
 
-use crate::call::TypedCall;
 use crate::engine::{Adapter, Engine, Factory, Playback};
-use crate::ids::{EventId, MsgId, NodeId, OpId, TimerId};
+use crate::ids::{EventId, MsgId, OpId, TimerId};
 use crate::order::Key;
 use crate::protocol::any::{cast, cast_some};
-use crate::protocol::{LogView, MsgView, Protocol};
-use crate::scenario::Scenario;
-use crate::session::{Simulation, EventExplanation, NodeView, Pending, Progress, Session};
-use crate::time::Ns;
+use crate::protocol::call::TypedCall;
+use crate::protocol::{LogView, MsgView};
+use crate::session::{EventExplanation, NodeView, Pending, Progress, Simulation};
 use crate::trace::Trace;
 use crate::validate::BadScenario;
+use crate::{NodeId, Ns, Protocol, Scenario, Session};
 
 /// One run of a scenario under a protocol.
 pub struct Run<P: Protocol> {

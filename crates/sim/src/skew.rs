@@ -1,9 +1,9 @@
 //! Finds the nodes whose clocks are wrong, measures their errors, and describes them in words.
 
-use crate::ids::{EventId, NodeId};
+use crate::ids::EventId;
 use crate::order::Key;
-use crate::time::LocalNs;
 use crate::trace::Trace;
+use crate::{LocalNs, NodeId};
 
 const NS_PER_MS: i64 = 1_000_000;
 

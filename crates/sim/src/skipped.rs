@@ -1,4 +1,4 @@
-//! Records which effects each call of [`after_effects`](crate::fact::Teller::after_effects) skips, that is, the
+//! Records which effects each call of [`after_effects`](crate::protocol::fact::Teller::after_effects) skips, that is, the
 //! handler's next `count` effects. A test can then check `count` against the effects that the handler really has.
 
 use std::cell::RefCell;

@@ -5,14 +5,12 @@
 //! waiting for, and then looks for the fault that kept each of them silent: a crash, a pause, a cut link, or a lost or
 //! delayed message. The result reads `A heard nothing from B: B had crashed`.
 
-use crate::ids::{EventId, MsgId, NodeId, TimerId};
+use crate::ids::{EventId, MsgId, TimerId};
 use crate::order::Key;
 use crate::protocol::Awaited;
-use crate::scenario::Action;
-use crate::session::Session;
 use crate::story::exchange::Leg;
 use crate::trace::{Cause, EventKind, FateKind, Trace};
-use crate::words;
+use crate::{Action, NodeId, Session, words};
 
 /// The number of a node's latest events that [`last_change`] searches. Reading the state at each one needs a replay.
 const SEARCHED_EVENTS: usize = 200;

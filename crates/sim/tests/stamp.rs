@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use lightcone_sim::NodeId;
+use lightcone_sim::causality::stamp::Relation;
+use lightcone_sim::causality::stamp::dotted::{Dvv, DvvSet};
+use lightcone_sim::causality::stamp::itc::Stamp;
+use lightcone_sim::causality::stamp::version::{Dot, VersionVector};
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::stamp::Relation;
-use lightcone_sim::stamp::dotted::{Dvv, DvvSet};
-use lightcone_sim::stamp::itc::Stamp;
-use lightcone_sim::stamp::version::{Dot, VersionVector};
 
 /// The set of events that a process knows: the reference model for every clock.
 type History = BTreeSet<u32>;

@@ -1,7 +1,7 @@
 //! Compares the explorer with [Stateright](https://www.stateright.rs) on the same protocols, on one thread each. Prints
 //! states per CPU second and bytes per state. Start with `measured.rs`.
 //!
-//! Both visit the same states: they share the step function (`lightcone_sim::single_step::step`), use equivalent
+//! Both visit the same states: they share the step function (`lightcone_sim::exploration::single_step::step`), use equivalent
 //! networks, and check no properties. Each measurement runs in its own process, to isolate its memory use.
 
 mod measured;

@@ -5,9 +5,8 @@ use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::reference::NoParams;
 use lightcone_protocols::reference::two_phase::TwoPhase;
-use lightcone_sim::explored::Explored;
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::exploration::explored::Explored;
+use lightcone_sim::{Nodes, Protocol};
 use serde::{Deserialize, Serialize};
 
 

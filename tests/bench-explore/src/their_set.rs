@@ -4,9 +4,9 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use lightcone_sim::explored::Explored;
+use lightcone_sim::exploration::explored::Explored;
 use lightcone_sim::protocol::Effect;
-use lightcone_sim::single_step::{Answers, Local, StepResult, Trigger, step};
+use lightcone_sim::exploration::single_step::{Answers, Local, StepResult, Trigger, step};
 use stateright::util::HashableHashSet;
 use stateright::{Checker, Expectation, Model, Property};
 
@@ -14,7 +14,7 @@ use crate::measured::Case;
 use crate::theirs::{Hashed, State};
 
 /// A message as (sender, receiver, payload).
-type Letter<P> = (usize, usize, Hashed<<P as lightcone_sim::protocol::Protocol>::Msg>);
+type Letter<P> = (usize, usize, Hashed<<P as lightcone_sim::Protocol>::Msg>);
 
 pub struct Whole<P: Explored> {
     nodes: Vec<Arc<State<P>>>,

@@ -6,10 +6,11 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use lightcone_explore::Network;
-use lightcone_sim::explored::Explored;
-use lightcone_sim::ids::{EntryId, NodeId, Nodes, OpId, OpSource};
+use lightcone_sim::exploration::explored::Explored;
+use lightcone_sim::ids::{EntryId, OpId, OpSource};
+use lightcone_sim::{NodeId, Nodes};
 use lightcone_sim::protocol::Effect;
-use lightcone_sim::single_step::{Answers, Local, StepResult, Trigger, step};
+use lightcone_sim::exploration::single_step::{Answers, Local, StepResult, Trigger, step};
 use stateright::actor::{Actor, ActorModel, Id, Network as TheirNetwork, Out, model_timeout};
 use stateright::{Checker, Expectation, Model};
 

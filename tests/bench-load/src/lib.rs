@@ -4,7 +4,7 @@
 use lightcone_measure::{Query, Recorder};
 use lightcone_production::services::Services;
 use lightcone_sim::measured::Measured;
-use lightcone_sim::registry;
+use lightcone_sim::protocol::start_session;
 use serde_json::json;
 
 /// Simulates about `requests` requests. Returns the actual count, the mean latency in ms, and the number of events.
@@ -20,7 +20,7 @@ pub fn queue(requests: u32, is_traced: bool) -> Result<Vec<f64>, String> {
         "params": { "clients": {}, "tiers": [{ "name": "server", "workers": 1, "work": work }] },
     });
     let scenario = serde_json::from_value(scenario).map_err(|error| error.to_string())?;
-    let session = registry::start::<Services>(scenario).map_err(|error| error.to_string())?;
+    let session = start_session::<Services>(scenario).map_err(|error| error.to_string())?;
     let run = if is_traced { Measured::traced(&*session) } else { Measured::of(&*session) };
     let queries: Vec<Query> =
         serde_json::from_value(json!(["count", "mean"])).map_err(|error| error.to_string())?;

@@ -9,11 +9,8 @@ use lightcone_bench::{Figures, measure, timed};
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::ask::{Question, Subject};
 use lightcone_sim::order::Key;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Run, Scenario, Session};
 
 /// Lengths of the runs, in events.
 const LENGTHS: [u64; 3] = [1_000, 100_000, 1_000_000];
@@ -172,12 +169,11 @@ fn print_row(name: &str, figures: &Figures, first: &Figures) {
 }
 
 fn memory() -> Result<(), String> {
-    let mut run = lightcone_sim::run::Run::<lightcone_protocols::consensus::raft::Raft>::start(
-        lightcone_bench::scenario(),
-    )
-    .map_err(|error| error.to_string())?;
+    let mut run =
+        lightcone_sim::Run::<lightcone_protocols::consensus::raft::Raft>::start(lightcone_bench::scenario())
+            .map_err(|error| error.to_string())?;
     let before = resident_bytes();
-    run.run_until(lightcone_sim::time::Ns::s(3_600), 1_000_000);
+    run.run_until(lightcone_sim::Ns::s(3_600), 1_000_000);
     if let (Some(before), Some(after)) = (before, resident_bytes()) {
         let grown = after.saturating_sub(before);
         println!(

@@ -10,10 +10,8 @@ use std::time::Instant;
 
 use lightcone_hunt::{FixedParts, Hunt, count_faults, judge};
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Reorder, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Reorder;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use serde_json::json;
 
 const MAX_BLIND_RUNS: u64 = 500;

@@ -5,9 +5,8 @@ use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::reference::NoParams;
 use lightcone_protocols::reference::two_phase::TwoPhase;
-use lightcone_sim::explored::Explored;
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::exploration::explored::Explored;
+use lightcone_sim::{Nodes, Protocol};
 use serde::{Deserialize, Serialize};
 
 pub const SYSTEMS: [&str; 3] = ["two-phase, 7 rms", "paxos, 2 clients, depth 9", "raft, 3 servers, depth 10"];

@@ -2,15 +2,12 @@
 //! passed in. Start with `measure` in this file; the programs in `benches/` print the results.
 
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::Cursor;
-use lightcone_sim::faults::{Fault, RandomFaultKind};
-use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, ClockSpec, Entry, Latency, Reorder, Scenario, WeightedOp};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::faults::{Fault, RandomFaultKind};
+use lightcone_sim::scenario::{ClockSpec, Entry, Latency, Reorder, WeightedOp};
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, Cursor, NodeId, Ns, Run, Scenario, Session};
 use serde::{Deserialize, Serialize};
 
 pub mod explore;

@@ -1,8 +1,8 @@
 //! Runs a Raft that is written in JavaScript, and the compiled one, under the same load.
 
-use lightcone_sim::program;
-use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::program;
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Ns, Scenario};
 
 const RAFT: &str = include_str!("../../../crates/course/exercises/programs/raft/solution.js");
 const CLIENTS: u16 = 4;
@@ -15,7 +15,7 @@ pub fn rates(entries: u64, now: &impl Fn() -> f64) -> Result<[f64; 2], String> {
     let entry = |name| lightcone_protocols::find(name).ok_or(format!("there is no protocol `{name}`"));
     let (own, compiled) = (entry(program::NAME)?, entry("raft")?);
     let source = format!("protocol({{ retries: true, promises: \"one leader a term\" }});\n{RAFT}");
-    let rate = |entry: &lightcone_sim::registry::ProtocolEntry, mut scenario: Scenario| {
+    let rate = |entry: &lightcone_sim::ProtocolEntry, mut scenario: Scenario| {
         (scenario.until, scenario.network.latency) = (Ns::s(3_600), Latency::Constant(Ns::ms(10)));
         let workload = &mut scenario.workload;
         (workload.clients, workload.count, workload.every) = (CLIENTS, None, Ns::ms(20));

@@ -15,11 +15,11 @@ use lightcone_protocols::all;
 use lightcone_sim::hash::PortableHasher;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::{Latency, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::TRANSPORT;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::session::Progress;
 use lightcone_sim::trace::MessageRecord;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario, Session};
 use lightcone_tests::models::chance;
 use lightcone_tests::random::Random;
 

@@ -11,7 +11,7 @@ mod views;
 use lightcone_diagram::audit::{self, Report};
 use lightcone_diagram::{Flow, Frame, Layout, PRESENTER_TEXT_PX, Scene, Space, View};
 use lightcone_labs::Room;
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 
 pub use course::lab_pictures;
 pub use runs::moments;

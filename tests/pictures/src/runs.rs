@@ -1,12 +1,9 @@
 //! Random runs with faults, which nobody prepared: as the sandbox shows them, and with the automatic focus.
 
-use lightcone_diagram::{Ink, AUTO_STATE, Focus, Frame, Layout, View};
+use lightcone_diagram::{AUTO_STATE, Focus, Frame, Ink, Layout, View};
 use lightcone_protocols::all;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, ProtocolEntry, Scenario, Session};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::run;
 

@@ -1,10 +1,9 @@
 //! Generates Byzantine nodes, rewritten and corrupted messages, and random fault rates.
 
-use lightcone_sim::faults::{Fault, RandomFaultKind};
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Entry, How, LinkSpec, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::scenario::faults::{Fault, RandomFaultKind};
+use lightcone_sim::scenario::{Entry, How, LinkSpec};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use rand::RngExt;
 use rand_xoshiro::SplitMix64;
 
@@ -87,7 +86,8 @@ fn byzantine(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Ve
     let later = Ns((at.0 + 1 + below(rng, 800_000_000)).min(scenario.until.0));
     let how = How::ALL[below(rng, 4) as usize];
     let to = if one_in(rng, 3) { pick(rng, &nodes) } else { None };
-    let facts: Vec<_> = run.trace().messages().take(200).flat_map(|(id, _)| run.simulation().facts(id)).collect();
+    let facts: Vec<_> =
+        run.trace().messages().take(200).flat_map(|(id, _)| run.simulation().facts(id)).collect();
     let fact = pick(rng, &facts).map(|(name, truth)| (name.to_owned(), truth + below(rng, 4) as i64));
     let (field, value) = match how {
         How::Lie => fact.unwrap_or(("value".to_owned(), 1)),

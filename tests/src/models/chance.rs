@@ -1,8 +1,7 @@
 //! Generates random slowdowns and machine suspensions.
 
-use lightcone_sim::faults::{Fault, RandomFaultKind};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::faults::{Fault, RandomFaultKind};
+use lightcone_sim::{Ns, Scenario};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 

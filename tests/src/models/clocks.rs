@@ -1,9 +1,8 @@
 //! Generates random clocks (skewed, stepped, slewed, stopped or running backward, with right or wrong uncertainty
 //! bounds) and machine suspensions.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, ClockSpec, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::ClockSpec;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 /// Returns a random number in `0..bound`.
 pub type Below<'a> = &'a mut dyn FnMut(u64) -> u64;

@@ -1,9 +1,8 @@
 //! Generates random networks (latency distributions, reordering, bandwidth and queue limits, timing models) and slow
 //! nodes.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Reorder, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, LinkSpec, Reorder, Timing};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 /// Returns a random number in `0..bound`.
 pub type Below<'a> = &'a mut dyn FnMut(u64) -> u64;

@@ -1,9 +1,8 @@
 //! Applies the node actions that the page offers, at random times. Any action added to the page is covered
 //! automatically.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario, offers};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::offers;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 

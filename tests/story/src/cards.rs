@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::rules::{Card, Line, Section};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, ProtocolEntry, Scenario};
 
 use crate::{A, Played, open_with, trouble, with};
 
@@ -39,16 +37,23 @@ fn assert_reached(mut missing: Vec<(usize, &Line)>, mut stories: impl Iterator<I
     while !missing.is_empty() {
         let story = stories.next().unwrap_or_else(|| panic!("no run lights {missing:?}"));
         let run = story.session();
-        let heads = run.simulation().pseudocode().unwrap().lines().filter_map(|line| Some(line.split_once('|')?.0));
+        let heads =
+            run.simulation().pseudocode().unwrap().lines().filter_map(|line| Some(line.split_once('|')?.0));
         let known: BTreeSet<&str> = heads.flat_map(str::split_whitespace).collect();
-        for (label, _) in
-            run.simulation().pseudocode().unwrap().lines().filter_map(|line| line.strip_prefix("> ")?.split_once(": "))
+        for (label, _) in run
+            .simulation()
+            .pseudocode()
+            .unwrap()
+            .lines()
+            .filter_map(|line| line.strip_prefix("> ")?.split_once(": "))
         {
             assert!(known.contains(label.trim_start_matches('!')), "a purpose has the unknown label {label}");
         }
 
         for &event in run.trace().order() {
-            for mark in run.simulation().marks(event).into_iter().filter(|mark| labels.insert(mark.label.clone())) {
+            for mark in
+                run.simulation().marks(event).into_iter().filter(|mark| labels.insert(mark.label.clone()))
+            {
                 assert!(known.contains(mark.label.as_str()), "no line has the label {}", mark.label);
                 let card = Card::at(run, Some(event)).unwrap();
                 missing.retain(|&(place, _)| !lines(&card).nth(place).unwrap().is_lit);
@@ -70,8 +75,13 @@ pub fn assert_every_line_runs(entry: &ProtocolEntry, usual: Scenario, scripted: 
     );
 
     let story = play(entry, usual.clone());
-    let heads =
-        story.session().simulation().pseudocode().unwrap().lines().filter_map(|line| Some(line.split_once('|')?.0));
+    let heads = story
+        .session()
+        .simulation()
+        .pseudocode()
+        .unwrap()
+        .lines()
+        .filter_map(|line| Some(line.split_once('|')?.0));
     let variants: BTreeSet<&str> =
         heads.flat_map(str::split_whitespace).filter_map(|word| word.strip_prefix(['-', '+'])).collect();
     for variant in variants {

@@ -1,11 +1,9 @@
 //! Helpers that script client calls and check the resulting histories.
 
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use crate::{Played, play};
 

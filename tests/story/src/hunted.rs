@@ -1,9 +1,8 @@
 //! Hunts of a fixed number of runs.
 
 use lightcone_hunt::{Finding, FixedParts, Hunt, judge, story};
-use lightcone_sim::promise::Guarantee;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::promise::Guarantee;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use crate::seeds;
 

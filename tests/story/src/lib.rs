@@ -10,16 +10,14 @@ pub mod script;
 pub mod shared_log;
 pub mod texts;
 
-use lightcone_sim::run::Run;
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Form, Item, Standing};
-use lightcone_sim::protocol::{default_scenario, Protocol};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::protocol::pictures::{Form, Item, Standing};
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, ProtocolEntry, Run, Scenario, Session};
 use serde_json::Value;
 
 pub const A: NodeId = NodeId::server(0);

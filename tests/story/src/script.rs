@@ -1,11 +1,10 @@
 //! Scenarios that a test writes step by step.
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::session::PendingItem;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use serde_json::Value;
 
 use crate::{Played, open_with, with};

@@ -2,10 +2,8 @@
 
 use std::marker::PhantomData;
 
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use crate::{A, B, C, CALM, Played, play, quiet, with};
 

@@ -5,14 +5,11 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use itertools::Itertools;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Heading;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario, Session};
 
 use crate::{open_with, with};
 
@@ -155,7 +152,9 @@ impl Shown<'_> {
         // A headline without a rank is no outcome, but a count or a wait.
         let lane = trace.lane(id.node).expect("the node has run");
         let headlines = lane.headlines.iter().filter(|headline| headline.event == id.index);
-        for (_, phrase) in headlines.zip(run.simulation().phrases(id)).filter(|(headline, _)| headline.rank.is_some()) {
+        for (_, phrase) in
+            headlines.zip(run.simulation().phrases(id)).filter(|(headline, _)| headline.rank.is_some())
+        {
             let (node, outcome) = (id.node, Heading::from(phrase).to_string());
             let names_node = outcome.starts_with(&format!("{node} "));
             lines.push(if names_node { format!("  {outcome}") } else { format!("  {node}: {outcome}") });

@@ -4,14 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lightcone_protocols::find;
-use lightcone_sim::faults::{Fault, RandomFaultKind};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, How, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::How;
+use lightcone_sim::scenario::faults::{Fault, RandomFaultKind};
 use lightcone_sim::trace::{Cause, EventKind};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
 use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::models::byzantine;
 use lightcone_tests::random::{Random, kind};

@@ -7,10 +7,9 @@ use std::path::Path;
 
 use lightcone_protocols::{all, find};
 use lightcone_sim::ids::{EventId, MsgId};
-use lightcone_sim::pictures::Form;
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::TRANSPORT;
+use lightcone_sim::protocol::pictures::Form;
+use lightcone_sim::{ProtocolEntry, Scenario, Session};
 use lightcone_test_data::sample;
 use lightcone_tests::random::Random;
 use lightcone_tests::run::begin;
@@ -24,7 +23,8 @@ fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
     let files: BTreeSet<_> = fs::read_dir(folder).unwrap().map(|file| file.unwrap().path()).collect();
     let demos =
         files.iter().map(|path| lightcone_moves::read(&fs::read_to_string(path).unwrap(), all()).unwrap());
-    let mut calm: Vec<Scenario> = (entry.info.examples)().into_iter().map(|(_, it)| it).chain(demos).collect();
+    let mut calm: Vec<Scenario> =
+        (entry.info.examples)().into_iter().map(|(_, it)| it).chain(demos).collect();
     if entry.connected.is_some() {
         let mut connected = (entry.scenario)(None);
         connected.params.insert(TRANSPORT.to_owned(), "connections".into());
@@ -71,7 +71,12 @@ fn texts(run: &dyn Session, id: EventId) -> Vec<(&'static str, String)> {
             Form::Span(name) => vec![name],
             _ => Vec::new(),
         };
-        texts.extend(cells.into_iter().chain(picture.settled).map(|it| ("picture", run.simulation().words_if_call(it))));
+        texts.extend(
+            cells
+                .into_iter()
+                .chain(picture.settled)
+                .map(|it| ("picture", run.simulation().words_if_call(it))),
+        );
     }
     texts
 }

@@ -3,10 +3,9 @@
 
 use lightcone_protocols::all;
 use lightcone_sim::causality::logical::LogicalClocks;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::trace::{Cause, Trace};
+use lightcone_sim::{NodeId, ProtocolEntry, Session};
 use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{in_turn, run};

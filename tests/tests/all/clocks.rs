@@ -2,10 +2,7 @@
 //! the same clocks.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, ProtocolEntry, Scenario, Session};
 use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::models::clocks::{add_deeds, add_settings, intervention};
 use lightcone_tests::random::Random;

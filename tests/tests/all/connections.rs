@@ -3,14 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_protocols::find;
 use lightcone_protocols::building_blocks::connection::Pair;
+use lightcone_protocols::find;
 use lightcone_protocols::nodes::stream::Stream;
-use lightcone_sim::Cursor;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, Cursor, NodeId, Run, Scenario};
 use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::run;

@@ -3,8 +3,8 @@
 //! outside its light cone.
 
 use lightcone_protocols::all;
+use lightcone_sim::ProtocolEntry;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_test_data::is_sample;
 use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::models::{chance, offered};

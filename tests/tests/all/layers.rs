@@ -2,15 +2,13 @@
 //! crashes inside activations. Over connections, it must keep its guarantees.
 
 use lightcone_protocols::avoiding_consensus::gossip::Gossip;
+use lightcone_protocols::building_blocks::connection::Connected;
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::find;
-use lightcone_protocols::building_blocks::connection::Connected;
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, Protocol, Run, Scenario, Session};
 use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::random::Random;
 

@@ -5,10 +5,8 @@
 
 use lightcone_protocols::find;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Scenario, WeightedOp};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario, Session};
 use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_steps, whole};

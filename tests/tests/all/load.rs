@@ -1,9 +1,8 @@
 use lightcone_protocols::find;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{WeightedOp, WorkloadMode};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use lightcone_tests::law::{assert_kept, assert_resumes, law_of};
 use lightcone_tests::run::run;
 

@@ -1,14 +1,12 @@
 //! Checks that an untraced, measured run matches a traced one: the same calls end at the same times with the same
 //! results.
 
-use lightcone_sim::faults::RandomFaultKind;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{CallResult, Served};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
+use lightcone_sim::protocol::numbers::{CallResult, Served};
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::scenario::faults::RandomFaultKind;
 use lightcone_sim::session::Progress;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;

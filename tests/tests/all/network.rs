@@ -1,11 +1,8 @@
 //! Tests with random networks and slow nodes: edits obey the light-cone law, and a resumed run equals a fresh one.
 
 use lightcone_protocols::find;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind};
+use lightcone_sim::{Action, Ns, ProtocolEntry, Scenario, Session};
 use lightcone_tests::law::{Share, assert_kept, assert_resumes, broken};
 use lightcone_tests::models::network;
 use lightcone_tests::random::Random;

@@ -1,10 +1,9 @@
 //! Checks that the light-cone test catches engines with deliberate flaws, modelled on other simulators.
 
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::cone::Cone;
+use lightcone_sim::causality::cone::Cone;
 use lightcone_sim::planted::Flaw;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{Run, Scenario};
 use lightcone_test_data::sample;
 use lightcone_tests::law::broken;
 use lightcone_tests::random::Random;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::find;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 use lightcone_sim::scenario::KINDS;
 use lightcone_test_data::{is_sample, sample_step};
 use lightcone_tests::law::{Share, assert_kept, broken};

@@ -4,16 +4,13 @@ use std::collections::BTreeSet;
 
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::{all, find};
-use lightcone_sim::cone::Cone;
+use lightcone_sim::causality::cone::Cone;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::planted::ReuseBug;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, KINDS, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::KINDS;
 use lightcone_sim::trace::Lane;
+use lightcone_sim::{Action, Ns, ProtocolEntry, Run, Scenario, Session};
 use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::{Random, kind};
@@ -281,7 +278,7 @@ fn an_edit_at_the_middle_takes_over_nearly_half() {
     scenario.until = Ns::s(100);
     let run = from_beginning(entry, &scenario);
     let mut edited = scenario.clone();
-    edited.push(Ns::s(50), Action::Crash { node: lightcone_sim::ids::NodeId::server(0) });
+    edited.push(Ns::s(50), Action::Crash { node: lightcone_sim::NodeId::server(0) });
     let before = run.trace().count_until(Key::end_of(Ns::s(50)));
     let again = (entry.resume)(&*run, &edited).expect("valid").expect("an edit");
     let taken = again.trace().order().len();

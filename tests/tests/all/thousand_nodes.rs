@@ -1,10 +1,8 @@
 use lightcone_protocols::find;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Progress;
 use lightcone_sim::validate::{MAX_SERVERS, check};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use lightcone_tests::run::run;
 
 fn gossip() -> Scenario {

@@ -1,15 +1,12 @@
 //! Checks that a node's reconstructed past state equals the state that it had during the run.
 
-use lightcone_sim::Protocol;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::Cursor;
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::order::Key;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::session::{PendingItem, Progress, Session};
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::session::{PendingItem, Progress};
+use lightcone_sim::{Action, Cursor, Ns, Protocol, Run, Scenario, Session};
 use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;

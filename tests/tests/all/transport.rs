@@ -4,9 +4,8 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::{all, find};
-use lightcone_sim::cone::Cone;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::causality::cone::Cone;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::run;

@@ -1,8 +1,7 @@
 //! CSS classes for the diagram's epoch and host colours.
 
 use lightcone_diagram::palette::{host_hue, hue, ordinal};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 
 pub fn class(epoch: Option<u64>) -> Option<String> {
     epoch.map(|epoch| format!("e{}", hue(epoch)))

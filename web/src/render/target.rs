@@ -2,7 +2,8 @@
 
 use gloo::utils::document;
 use lightcone_diagram::Target;
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpId, TimerId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EntryId, EventId, MsgId, OpId, TimerId};
 use lightcone_sim::trace::{Cause, Trace};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, MouseEvent};

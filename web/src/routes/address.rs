@@ -11,7 +11,7 @@ use gloo::timers::callback::Timeout;
 use gloo::utils::{document, history, window};
 use lightcone_formats::link::{Document, from_json, to_json};
 use lightcone_protocols::chunk;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use lightcone_sim::sorted::Map;
 use wasm_bindgen::JsValue;
 use yew::Callback;

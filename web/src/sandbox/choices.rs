@@ -2,7 +2,7 @@
 //! lanes.
 
 use gloo::utils::document;
-use lightcone_sim::scenario::Action;
+use lightcone_sim::Action;
 use lightcone_sim::session::{Pending, PendingItem};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;

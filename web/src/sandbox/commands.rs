@@ -1,11 +1,11 @@
 //! Keyboard commands and their targets.
 
 use gloo::utils::document;
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::landmarks::Landmark;
 use yew::prelude::*;
 
 use crate::base::dom;

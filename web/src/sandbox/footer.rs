@@ -1,7 +1,7 @@
 //! The parts below the diagram: the caption of a presentation, the transport, menus, and the announcement for screen readers.
 
 use lightcone_labs::main_lab;
-use lightcone_sim::program::EXERCISE;
+use lightcone_sim::protocol::program::EXERCISE;
 use yew::prelude::*;
 
 use crate::base::dom;

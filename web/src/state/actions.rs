@@ -5,10 +5,9 @@ use std::rc::Rc;
 use lightcone_check::Model;
 use lightcone_formats::link::Document;
 use lightcone_moves::{Fault, Gesture};
-use lightcone_sim::ids::{EntryId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::hooks::media::{STILL, matches};

@@ -3,9 +3,8 @@
 use lightcone_labs::Topic;
 use lightcone_protocols::chunk::{self, NotFetched};
 use lightcone_protocols::{all, find};
-use lightcone_sim::program;
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::{TRANSPORT, program};
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde_json::Value;
 
 use crate::base::fetch::lab_checkers;

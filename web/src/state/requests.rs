@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use yew::{Callback, hook};
 
 use crate::base::hooks::latest::use_latest;

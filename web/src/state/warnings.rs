@@ -1,6 +1,6 @@
 //! Warnings about the current scenario. Used only by lazily loaded chunks, to keep the initial download small.
 
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use yew::prelude::*;
 
 use crate::state::run::protocol;

@@ -2,11 +2,9 @@
 //! protocol's sample operations.
 
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario, fill_op};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::fill_op;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::run::protocol;
 

@@ -1,6 +1,6 @@
 //! The document as one node sees it.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use crate::doc::OpenDocument;
 use crate::run::Run;

@@ -1,11 +1,11 @@
 //! The point in a run at which a user action takes effect: resolved once, and stored as an absolute time.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, CutRule, Entry, Scenario};
-use lightcone_sim::session::{Pending, PendingItem, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{CutRule, Entry};
+use lightcone_sim::session::{Pending, PendingItem};
 use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use lightcone_sim::sorted;
 /// The delay before a held message arrives once it is chosen, so that its arrow slants.

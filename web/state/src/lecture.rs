@@ -1,8 +1,8 @@
 //! The state of a presentation, its commands and its caption.
 
 use implicit_clone::unsync::IString;
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use serde::{Deserialize, Serialize};
 
 use crate::doc::OpenDocument;

@@ -4,9 +4,7 @@ use lightcone_formats::checksum::{Seal, SealVerdict};
 use lightcone_formats::link::{self, Document, MAX_LINK, Names, public};
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 
 use crate::doc::OpenDocument;
 use crate::run::{Run, protocol, protocols, unknown_protocol};

@@ -5,8 +5,7 @@ use std::rc::Rc;
 use implicit_clone::unsync::IString;
 use lightcone_formats::link::{Document, is_quiet, moves_fragment};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 
 use crate::doc::OpenDocument;
 use crate::pick::Pick;

@@ -1,9 +1,9 @@
 //! The selection: an event or a message to inspect.
 
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::{Cause, Trace};
+use lightcone_sim::{NodeId, Session};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pick {

@@ -2,10 +2,9 @@
 
 use lightcone_diagram::{Telling, TimeScale, View, has_logs};
 use lightcone_formats::link::is_quiet;
-use lightcone_sim::illustration::Kind;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::Kind;
+use lightcone_sim::{Ns, Session};
 
 use crate::doc::OpenDocument;
 use crate::search::Search;
@@ -59,7 +58,9 @@ impl Picture {
 pub fn offered(requested: ViewKind, session: &dyn Session) -> ViewKind {
     let is_offered = match requested {
         ViewKind::Logs => has_logs(session),
-        ViewKind::Illustration(kind) => kind == Kind::Cut || session.simulation().illustration_kind() == Some(kind),
+        ViewKind::Illustration(kind) => {
+            kind == Kind::Cut || session.simulation().illustration_kind() == Some(kind)
+        }
         _ => true,
     };
     if is_offered { requested } else { ViewKind::SpaceTime }

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use crate::pick::Pick;
 

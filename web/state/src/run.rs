@@ -5,16 +5,12 @@ use std::fmt;
 use std::rc::{Rc, Weak};
 
 use lightcone_formats::checksum::Seal;
-use lightcone_sim::ask::Endings;
-use lightcone_sim::ask::{Knowledge, WholeRun};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::ask::{Endings, Knowledge, WholeRun};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::runaway::Runaway;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Progress;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Nodes, Ns, ProtocolEntry, Scenario, Session};
 use serde_json::Value;
 
 use crate::memory::Watch;

@@ -4,10 +4,8 @@
 //! `members` that is 0 by default. The parameter counts the initial members, and 0 means all servers.
 
 use lightcone_formats::link::quiet;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::run::{Run, fitted, protocol};
 

@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_diagram::{Layout, TimeScale};
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 
 /// The maximum simulated time that one playback frame skips where the time axis compresses an idle period.
 const MAX_SKIP_PER_FRAME: Ns = Ns::ms(250);

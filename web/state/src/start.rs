@@ -2,12 +2,11 @@
 //! sentence.
 
 use lightcone_formats::link::is_quiet;
-use lightcone_sim::illustration::Kind;
 use lightcone_sim::order::Key;
+use lightcone_sim::protocol::illustration::Kind;
 use lightcone_sim::protocol::{Awaited, Weight};
-use lightcone_sim::scenario::Action;
 use lightcone_sim::session::PendingItem;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 
 use crate::doc::OpenDocument;
 use crate::run::protocol;
@@ -43,7 +42,8 @@ impl OpenDocument {
     pub fn opening_illustration(&self) -> Option<Kind> {
         self.run
             .session()
-            .simulation().illustration_kind()
+            .simulation()
+            .illustration_kind()
             .filter(|_| ILLUSTRATED_PROTOCOLS.contains(&self.scenario.protocol.as_str()))
     }
 
@@ -62,8 +62,7 @@ impl OpenDocument {
     /// Whether no move has been made, and the servers wait for a leader.
     pub fn awaits_time_out(&self) -> bool {
         let session = self.run.session();
-        let is_time_out =
-            |what| matches!(what, PendingItem::Timer(id) if session.simulation().awaited(id) == Some(Awaited::Message));
+        let is_time_out = |what| matches!(what, PendingItem::Timer(id) if session.simulation().awaited(id) == Some(Awaited::Message));
         let leads =
             |node| session.trace().status(node, self.now).is_some_and(|it| it.weight == Weight::Thick);
         self.editing().ends_with_edits

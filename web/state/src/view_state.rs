@@ -8,12 +8,12 @@ use lightcone_formats::evidence::Evidence;
 use lightcone_formats::link::{Document, STORY_STAMPS};
 use lightcone_formats::picture::ink_of;
 use lightcone_sim::ask::Question;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::illustration::Kind;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
+use lightcone_sim::protocol::illustration::Kind;
 use lightcone_sim::scenario::Target;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 use serde_json::{Map, Value};
 
 use crate::doc::{Editing, LessonScene, OpenDocument};

@@ -1,14 +1,13 @@
 //! The page's descriptions of nodes, times, entries and steps, in a teacher's words.
 
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Scenario, Words};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Entry, Words};
 use lightcone_sim::trace::FateKind;
 use lightcone_sim::words::{caption, title};
 pub use lightcone_sim::words::{clock, list, moment, name, percent};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::doc::{Fault, Intervention};
 

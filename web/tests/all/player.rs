@@ -4,10 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_lectures::Beat;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_web::base::store::{Reducer, Store};
 use lightcone_web::player::{self, Beats, EmbedSteps, Player, Sequence};
 use lightcone_web::state::actions::{Actions, Pop};

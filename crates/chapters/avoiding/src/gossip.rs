@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Ctx, Event, Protocol, View};
-use lightcone_sim::scenario::{Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::{Info, Parts, Pictures, View};
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 #[derive(Debug)]
 pub struct Gossip;

@@ -13,7 +13,7 @@ pub mod received;
 pub mod swim;
 
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 lightcone_building_blocks::chapter! {
     run_gossip: gossip::Gossip,

@@ -6,13 +6,14 @@ use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::digest::digest;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::explored::{Milestone, World};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::exploration::explored::{Milestone, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::protocol::{Ctx, Protocol, View};
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::View;
+use lightcone_sim::protocol::pictures::{Item, Picture};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId, Protocol};
 
 /// No server delivers a message twice (*integrity*).
 pub const ONCE: &str = "no message is taken twice";

@@ -7,10 +7,9 @@ use std::fmt;
 use std::future::Future;
 use std::pin::Pin;
 
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::model::{Model, Searched};
-
 
 /// Lists a chapter's protocols, one a line:
 ///
@@ -93,8 +92,7 @@ macro_rules! listed {
 #[macro_export]
 macro_rules! listed {
     ($chunk:ident, $protocol:ty $(, $connections:ident)?) => {{
-        use lightcone_sim::protocol::Protocol;
-        use lightcone_sim::registry::ProtocolEntry;
+        use lightcone_sim::{Protocol, ProtocolEntry};
         use $crate::chapter::{ChapterEntry, NotFetched, wasm_split_helpers};
 
         #[wasm_split_helpers::wasm_split($chunk, fallible, wasm_split_path = wasm_split_helpers)]
@@ -119,7 +117,7 @@ macro_rules! listed {
 #[macro_export]
 macro_rules! entry {
     ($protocol:ty) => {
-        lightcone_sim::registry::ProtocolEntry::of::<$protocol>()
+        lightcone_sim::ProtocolEntry::of::<$protocol>()
     };
     ($protocol:ty, connections) => {
         $crate::or_connected!(ProtocolEntry::of::<$protocol>(), || {
@@ -135,7 +133,7 @@ macro_rules! entry {
 #[macro_export]
 macro_rules! or_connected {
     ($plain:expr, $connected:expr) => {{
-        use lightcone_sim::registry::ProtocolEntry;
+        use lightcone_sim::ProtocolEntry;
 
         const BOTH: ProtocolEntry = ProtocolEntry { connected: Some($connected), ..$plain };
         ProtocolEntry {

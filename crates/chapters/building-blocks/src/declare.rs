@@ -2,7 +2,7 @@
 
 use std::any::TypeId;
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 /// Declares a struct of parameters, each with its default and its help text.
 ///

@@ -5,10 +5,9 @@
 //! numbers its messages, buffers those that arrive early, and drops duplicates. A lost message blocks its channel for
 //! ever, unless retransmission is on ([`Channels::new`]).
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, MsgView, Protocol};
+use lightcone_sim::protocol::MsgView;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns, Protocol};
 
 /// The maximum number of messages that a channel retransmits at a time, oldest first.
 const REPEATED_AT_ONCE: usize = 4;

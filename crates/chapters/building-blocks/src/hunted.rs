@@ -1,8 +1,8 @@
 //! Fault models and workloads for `lightcone hunt`, shared by several protocols. In a workload's operations, `{c}`
 //! becomes the client's number and `{n}` its count of operations.
 
-use lightcone_sim::promise::{Hazard, Hazards};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
+use lightcone_sim::protocol::promise::{Hazard, Hazards};
 
 /// The fail-stop model: servers may crash and restart, but messages arrive on time, so a silent server must be down.
 pub const FAIL_STOP: Hazards = Hazards::of(&[

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::LocalNs;
 
 use crate::readings::ms;
 

@@ -4,18 +4,18 @@
 //! explorer.
 
 use itertools::Itertools;
-use lightcone_sim::explored::{Broken, Milestone, World};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::exploration::explored::{Broken, Milestone, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::protocol::{LogItem, LogView, Protocol, SharedUpTo};
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::{LogItem, LogView, SharedUpTo};
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{NodeId, Protocol};
 
 use crate::digest::Digest;
 use crate::replicated::{Index, Log, Machine, command_text};
 use crate::stack::Stack;
 use crate::words::JoinOr;
-
 
 /// All servers execute the same operations in the same order.
 pub const ONE_ORDER: &str = "one order";

@@ -2,7 +2,7 @@
 //!
 //! Safety rests on intersection: any two majorities of the same servers have a member in common.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Set;
 
 pub const fn majority(servers: usize) -> usize {

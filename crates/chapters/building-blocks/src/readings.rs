@@ -1,8 +1,8 @@
 //! Helpers for the protocols about time: formats clock readings, and tracks the real-time order of operations.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{LocalNs, NodeId};
 
 use crate::list::List;
 

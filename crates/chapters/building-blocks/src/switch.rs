@@ -4,16 +4,17 @@
 //! The switch is node A, so that causality through it shows on a worldline. It has one queue per destination. A full
 //! queue drops new packets silently (tail drop).
 
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
-use lightcone_sim::given::Given;
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, Info, LogView, MsgView, Parts, Pictures, Words, Protocol, Rank, Status, View, Weight};
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::layer::{Layer, LayerParams, Meaning, joined};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Awaited, Info, LogView, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words,
+};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol};
 use serde::{Deserialize, Serialize};
 
 use crate::list::List;
@@ -259,7 +260,9 @@ impl<P: Protocol> Words for Switched<P> {
 #[deny(clippy::missing_trait_methods)]
 impl<P: Protocol> Pictures for Switched<P> {
     fn status(&self, port: &Port<P::State, P::Msg>, disk: &P::Stable) -> Status {
-        let Some(queues) = &port.queues else { return Parts::pictures(&self.inside).status(&port.inside, disk) };
+        let Some(queues) = &port.queues else {
+            return Parts::pictures(&self.inside).status(&port.inside, disk);
+        };
         match queues.waiting.is_empty() {
             true => Status { role: "switch", weight: Weight::Thin, epoch: None },
             false if self.is_full(queues) => Status { role: "full", weight: Weight::Thick, epoch: Some(1) },
@@ -268,7 +271,9 @@ impl<P: Protocol> Pictures for Switched<P> {
     }
 
     fn view(&self, port: &Port<P::State, P::Msg>, disk: &P::Stable) -> View {
-        let Some(queues) = &port.queues else { return Parts::pictures(&self.inside).view(&port.inside, disk) };
+        let Some(queues) = &port.queues else {
+            return Parts::pictures(&self.inside).view(&port.inside, disk);
+        };
         let view = View::default().field("forwarded", queues.forwarded).field("dropped", queues.dropped);
         queues
             .waiting
@@ -276,7 +281,13 @@ impl<P: Protocol> Pictures for Switched<P> {
             .fold(view, |view, (to, queue)| view.field("queue", format!("{} to {to}", queue.len())))
     }
 
-    fn log(&self, port: Option<&Port<P::State, P::Msg>>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
+    fn log(
+        &self,
+        port: Option<&Port<P::State, P::Msg>>,
+        disk: &P::Stable,
+        before: u64,
+        count: u64,
+    ) -> Option<LogView> {
         Parts::pictures(&self.inside).log(port.map(|port| &port.inside), disk, before, count)
     }
 

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 /// An acceptor's durable state, generic over the ballot and value types.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

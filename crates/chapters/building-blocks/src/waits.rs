@@ -1,6 +1,6 @@
 //! Validates time-outs and intervals given as parameters.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 /// The shortest wait. Shorter ones would fill a run with timers.
 const MIN_WAIT: Ns = Ns::ms(1);

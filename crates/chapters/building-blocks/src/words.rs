@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 pub trait TextOr {
     fn text_or(self, none: &str) -> String;

@@ -10,14 +10,14 @@ use itertools::Itertools;
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::readings::{ms, signed};
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Form, Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{ClockSpec, Latency, Scenario};
+use lightcone_sim::protocol::pictures::{Form, Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::{ClockSpec, Latency};
 use lightcone_sim::sorted::{Map, sort};
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::cristian::moved;
 
@@ -111,12 +111,8 @@ impl Protocol for Berkeley {
     const TITLE: &'static str = "Berkeley algorithm";
     const SUMMARY: &'static str =
         "Clocks agree without a time server: a master averages them, ignores outliers, and corrects all";
-    const INFO: Info = Info {
-        scenario: Some(Self::scenario),
-        ops: &["time"],
-        plain_clients: true,
-        ..Params::INFO
-    };
+    const INFO: Info =
+        Info { scenario: Some(Self::scenario), ops: &["time"], plain_clients: true, ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Berkeley, String> {

@@ -9,14 +9,13 @@
 
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::readings::{ms, signed};
-use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Form, Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec, Scenario};
+use lightcone_sim::protocol::pictures::{Form, Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 /// The node whose wall clock is the reference.
 pub const TIME_SERVER: NodeId = NodeId::server(0);

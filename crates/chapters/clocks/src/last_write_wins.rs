@@ -9,16 +9,16 @@ use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::readings::{RealTime, ms};
 use lightcone_building_blocks::{operations, params};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Form, Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, 
-    Awaited, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words,
+use lightcone_sim::protocol::pictures::{Form, Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call_words,
 };
-use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
+use lightcone_sim::scenario::{ClockSpec, WeightedOp};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 /// The timeout after which a client tries the next replica.
 const PATIENCE: Ns = Ns::s(1);

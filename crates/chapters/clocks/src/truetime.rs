@@ -14,18 +14,17 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::readings::{RealTime, ms};
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Form, Item, Picture, Standing};
-use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
+use lightcone_sim::protocol::pictures::{Form, Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::{ClockSpec, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 /// The client's retry timeout.
 const PATIENCE: Ns = Ns::s(1);

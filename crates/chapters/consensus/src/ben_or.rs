@@ -20,17 +20,15 @@ use itertools::Itertools;
 use lightcone_building_blocks::model::{Context, Model, Query, Searched};
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::explored::{Broken, Explored, Milestone, World, monitors};
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, World, monitors};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::fact::Count;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
 use lightcone_sim::sorted::sort;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 /// The topic of all decisions. Other headlines have their round, phase and value as the topic.

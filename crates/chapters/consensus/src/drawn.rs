@@ -2,7 +2,7 @@
 
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::replicated::{Index, Machine};
-use lightcone_sim::pictures::{Item, Picture};
+use lightcone_sim::protocol::pictures::{Item, Picture};
 
 pub(crate) const ITEMS_SHOWN: usize = 20;
 

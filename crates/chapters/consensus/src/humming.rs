@@ -31,16 +31,16 @@ use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::WeightedOp;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 /// The time after which a client gives up on a request.

@@ -21,7 +21,6 @@ pub mod vote;
 pub mod vr;
 pub mod zab;
 
-
 lightcone_building_blocks::chapter! {
     link_raft + connections: raft::Raft => explored, // Raft is in the main module; its chunk holds the rest.
     run_paxos + connections: paxos::Paxos => explored,

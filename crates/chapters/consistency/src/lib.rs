@@ -11,7 +11,6 @@ pub mod search;
 pub mod session;
 pub mod single;
 
-
 lightcone_building_blocks::chapter! {
     run_single: single::Single,
     run_backup: backup::Backup,

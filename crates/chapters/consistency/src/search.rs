@@ -13,20 +13,18 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Calls};
-use lightcone_building_blocks::params;
-use lightcone_building_blocks::words;
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{params, words};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::fact::Count;
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::{Latency, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
-
 
 pub const AGGREGATOR: NodeId = NodeId::server(0);
 /// The extra time, beyond the deadline, that a client waits for a reply.

@@ -8,19 +8,18 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use lightcone_building_blocks::tree::TreeSet;
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call,
+};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 /// The server that stores the registers.
 const COPY: NodeId = NodeId::server(0);

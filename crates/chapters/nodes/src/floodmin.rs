@@ -7,14 +7,14 @@
 
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Scenario, Timing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::Timing;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 #[derive(Debug)]
 pub struct FloodMin {
@@ -84,12 +84,8 @@ impl Protocol for FloodMin {
     const TITLE: &'static str = "FloodMin";
     const SUMMARY: &'static str =
         "Agreement in rounds despite crashes: each node sends all others the smallest value it knows";
-    const INFO: Info = Info {
-        scenario: Some(Self::scenario),
-        epoch: "value",
-        plain_clients: true,
-        ..Params::INFO
-    };
+    const INFO: Info =
+        Info { scenario: Some(Self::scenario), epoch: "value", plain_clients: true, ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<FloodMin, String> {

@@ -12,14 +12,14 @@ use std::str::FromStr;
 use lightcone_building_blocks::connection::{Connected, OrDatagrams};
 use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::switch::Switched;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::{Latency, WeightedOp};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub type Metrics = Switched<Connected<Counting, OrDatagrams>>;
 
@@ -174,7 +174,7 @@ impl Protocol for Counting {
     const INFO: Info = Info {
         scenario: Some(Self::scenario),
         ops: &["count 20 in 400ms", "count 20 in 100ms"],
-    // Faster than the switch can pass the increments on.
+        // Faster than the switch can pass the increments on.
         buttons: &["count 12 in 60ms"],
         spoken: &[("+1 ({}) [{}]", "+1 (no. {}), seq {}")],
         ..Info::NONE

@@ -16,14 +16,14 @@ use std::fmt;
 use itertools::Itertools;
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, How, Scenario};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Forgery, Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::How;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug)]
@@ -209,11 +209,7 @@ impl Protocol for Oral {
     const TITLE: &'static str = "Byzantine generals (oral messages)";
     const SUMMARY: &'static str =
         "Loyal generals agree on an order though some are traitors, if there are enough of them";
-    const INFO: Info = Info {
-        scenario: Some(Self::scenario),
-        plain_clients: true,
-        ..Params::INFO
-    };
+    const INFO: Info = Info { scenario: Some(Self::scenario), plain_clients: true, ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_forgery();
 
     fn new(params: Params, nodes: Nodes) -> Result<Oral, String> {

@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::tree::{TreeMap, TreeSet};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Latency, LinkSpec, Scenario};
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::{Latency, LinkSpec};
+use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 #[derive(Debug)]
 pub struct Ping {
@@ -138,11 +137,7 @@ impl Protocol for Ping {
     const TITLE: &'static str = "Ping";
     const SUMMARY: &'static str =
         "A node asks the others again and again, and measures how long the echo takes";
-    const INFO: Info = Info {
-        scenario: Some(Self::scenario),
-        plain_clients: true,
-        ..Params::INFO
-    };
+    const INFO: Info = Info { scenario: Some(Self::scenario), plain_clients: true, ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Ping, String> {

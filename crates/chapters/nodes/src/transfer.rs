@@ -21,16 +21,17 @@ use std::str::FromStr;
 use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::params;
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Ctx, Event, LogItem, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Scenario, WeightedOp};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{
+    Forgery, Info, LogItem, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words,
+};
+use lightcone_sim::scenario::WeightedOp;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
-
 
 #[derive(Debug)]
 pub struct Transfer {
@@ -286,7 +287,10 @@ impl Protocol for Transfer {
     const INFO: Info = Info {
         scenario: Some(Self::scenario),
         ops: &["pay 100 to 7", "pay 20 to 3"],
-        spoken: &[("paid {} (order no.)", "order {} paid"), ("paid {} (order no.), signed", "order {} paid, signed")],
+        spoken: &[
+            ("paid {} (order no.)", "order {} paid"),
+            ("paid {} (order no.), signed", "order {} paid, signed"),
+        ],
         ..Params::INFO
     };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_forgery();

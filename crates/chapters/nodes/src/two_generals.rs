@@ -14,16 +14,15 @@ use std::fmt;
 use itertools::Itertools;
 use lightcone_building_blocks::model::{Context, Model, Query, Searched};
 use lightcone_building_blocks::params;
-use lightcone_sim::explored::{Broken, Explored, Milestone, World};
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug)]
@@ -176,11 +175,7 @@ impl Protocol for TwoGenerals {
     const TITLE: &'static str = "Two generals";
     const SUMMARY: &'static str =
         "Two generals must act together or not at all, over a link that may lose any message";
-    const INFO: Info = Info {
-        scenario: Some(Self::scenario),
-        plain_clients: true,
-        ..Params::INFO
-    };
+    const INFO: Info = Info { scenario: Some(Self::scenario), plain_clients: true, ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<TwoGenerals, String> {

@@ -9,9 +9,8 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_building_blocks::tree::TreeSet;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Protocol};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{Ctx, NodeId, Ns, Protocol};
 
 use crate::parts::A;
 

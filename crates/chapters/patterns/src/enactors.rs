@@ -5,16 +5,14 @@
 //! must reject an older plan at the moment of the write. In the broken variant, only the enactor checks, and only when
 //! it polls.
 
-use lightcone_building_blocks::waits;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{params, variants, waits};
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::calls::{Calls, Handled, NO_ANSWER, Op, State, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, disk_of, message, role, within};

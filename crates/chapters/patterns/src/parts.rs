@@ -3,11 +3,10 @@
 use std::fmt::Display;
 use std::ops::RangeInclusive;
 
-use lightcone_sim::explored::World;
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::{MsgView, Protocol, Status, Weight, call_words};
-use lightcone_sim::scenario::{Scenario, WeightedOp, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::World;
+use lightcone_sim::protocol::{MsgView, Status, Weight, call_words};
+use lightcone_sim::scenario::{WeightedOp, WorkloadMode};
+use lightcone_sim::{NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub const A: NodeId = NodeId::server(0);
 pub const B: NodeId = NodeId::server(1);

@@ -11,17 +11,17 @@
 
 use std::collections::VecDeque;
 
-use lightcone_building_blocks::params;
-use lightcone_building_blocks::waits;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{params, waits};
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call_words,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};

@@ -4,15 +4,14 @@
 //!
 //! The initiators are random, and the explorer tries every choice.
 
-use lightcone_explore::Network;
 use lightcone_building_blocks::model::{Context, Model, Query, Searched};
-use lightcone_sim::explored::{Broken, Explored, World};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_explore::Network;
+use lightcone_sim::exploration::explored::{Broken, Explored, World};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 
 use crate::invariant::Invariant;
 use crate::{NoParams, SOON, quiet};
@@ -100,11 +99,7 @@ impl Protocol for ChangRoberts {
     const TITLE: &'static str = "Election on a ring (Chang and Roberts)";
     const SUMMARY: &'static str =
         "Elects a leader on a ring: ids travel round, larger ones are dropped, and the one that returns wins";
-    const INFO: Info = Info {
-        chapter: super::CHAPTER,
-        scenario: Some(Self::scenario),
-        ..Info::NONE
-    };
+    const INFO: Info = Info { chapter: super::CHAPTER, scenario: Some(Self::scenario), ..Info::NONE };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: NoParams, nodes: Nodes) -> Result<ChangRoberts, String> {

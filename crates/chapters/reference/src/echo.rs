@@ -2,20 +2,18 @@
 //! Operations on General Graphs*, 1982; Merz's specification `Echo`). Here every node is every other's neighbour.
 
 use itertools::Itertools;
-use lightcone_explore::Network;
 use lightcone_building_blocks::model::{Context, Model, Query, Searched};
-use lightcone_sim::explored::{Broken, Explored, Names, World, permuted_bits};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_explore::Network;
+use lightcone_sim::exploration::explored::{Broken, Explored, Names, World, permuted_bits};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Legend, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 
 use crate::invariant::Invariant;
 use crate::{AT_ONCE, NoParams, Rules, SOON, bits, enable, names, quiet, set};
-
 
 /// The specification. A is the initiator.
 #[derive(Debug)]
@@ -133,12 +131,8 @@ impl Protocol for Echo {
     const TITLE: &'static str = "Echo algorithm";
     const SUMMARY: &'static str =
         "Builds a spanning tree: a wave goes out from one node, and its echoes come back";
-    const INFO: Info = Info {
-        chapter: super::CHAPTER,
-        scenario: Some(Self::scenario),
-        legend: LEGEND,
-        ..Info::NONE
-    };
+    const INFO: Info =
+        Info { chapter: super::CHAPTER, scenario: Some(Self::scenario), legend: LEGEND, ..Info::NONE };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: NoParams, nodes: Nodes) -> Result<Echo, String> {

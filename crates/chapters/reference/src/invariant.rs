@@ -1,8 +1,7 @@
 //! A monitor for an invariant over the states of all servers that are up.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::{NodeId, Protocol};
 
 /// Describes the violation in these states, if there is one.
 type Check<S> = fn(&[(NodeId, S)]) -> Option<String>;

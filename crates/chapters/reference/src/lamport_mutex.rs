@@ -5,19 +5,19 @@
 //! It needs links that keep the order of messages.
 
 use itertools::Itertools;
-use lightcone_explore::Network;
 use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched};
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::explored::{Broken, Explored, World};
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_explore::Network;
+use lightcone_sim::exploration::explored::{Broken, Explored, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Latency, Scenario};
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::{AT_ONCE, Rules, SOON, bits, enable, names, quiet, set};
 
@@ -156,11 +156,7 @@ impl Protocol for LamportMutex {
     const TITLE: &'static str = "Mutual exclusion (LamportMutex)";
     const SUMMARY: &'static str =
         "The specification of Lamport's lock: processes enter one at a time, if links keep messages in order";
-    const INFO: Info = Info {
-        chapter: super::CHAPTER,
-        scenario: Some(Self::scenario),
-        ..Params::INFO
-    };
+    const INFO: Info = Info { chapter: super::CHAPTER, scenario: Some(Self::scenario), ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<LamportMutex, String> {

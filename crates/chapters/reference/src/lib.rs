@@ -16,13 +16,12 @@ pub mod two_phase;
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::explored::Milestone;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::exploration::explored::Milestone;
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::protocol::{Ctx, Event, Protocol, Status, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::{Status, Weight};
+use lightcone_sim::{Ctx, Event, NodeId, Ns, Protocol, Scenario};
 
 lightcone_building_blocks::chapter! {
     run_tcommit: tcommit::TCommit => explored,

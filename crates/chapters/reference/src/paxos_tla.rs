@@ -5,21 +5,20 @@
 //! The first servers are the acceptors, followed by one proposer per ballot, ballot 0 first.
 
 use itertools::Itertools;
-use lightcone_explore::Network;
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::model::{Context, Model, Query, Searched};
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::explored::{Broken, Explored, Names, World};
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_explore::Network;
+use lightcone_sim::exploration::explored::{Broken, Explored, Names, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Legend, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::fact::Count;
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
 use lightcone_sim::sorted::sort;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 
 use crate::{Rules, SOON, enable, insert, quiet, set};
 

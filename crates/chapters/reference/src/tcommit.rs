@@ -6,17 +6,17 @@
 //! to close this gap.
 
 use itertools::Itertools;
-use lightcone_explore::Network;
 use lightcone_building_blocks::model::{Context, Model, Query, Searched};
-use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
-use lightcone_sim::ids::{NodeId, Nodes, TimerId};
+use lightcone_explore::Network;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Names, permuted};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::TimerId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::{
     CONSISTENCY, Consistent, HasManagers, LATER, NoParams, RmState, Rules, SOON, decided, enable, quiet, set,

@@ -4,17 +4,16 @@
 //! A is the transaction manager, all others are resource managers.
 
 use itertools::Itertools;
-use lightcone_explore::Network;
 use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::model::{Context, Model, Query, Searched};
-use lightcone_sim::explored::{Explored, Milestone, Names, permuted_bits};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_explore::Network;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Names, permuted_bits};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Legend, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 
 use crate::{
     CONSISTENCY, Consistent, HasManagers, LATER, NoParams, RmState, Rules, SOON, bits, decided, enable,
@@ -132,12 +131,8 @@ impl Protocol for TwoPhase {
     const TITLE: &'static str = "Two-phase commit (TwoPhase)";
     const SUMMARY: &'static str =
         "The specification of two-phase commit: a transaction manager makes all commit, or all abort";
-    const INFO: Info = Info {
-        chapter: super::CHAPTER,
-        scenario: Some(Self::scenario),
-        legend: LEGEND,
-        ..Info::NONE
-    };
+    const INFO: Info =
+        Info { chapter: super::CHAPTER, scenario: Some(Self::scenario), legend: LEGEND, ..Info::NONE };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(_: NoParams, nodes: Nodes) -> Result<TwoPhase, String> {

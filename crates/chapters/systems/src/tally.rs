@@ -7,7 +7,7 @@ use std::fmt;
 
 use ecow::EcoString;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::pictures::{Form, Picture};
+use lightcone_sim::protocol::pictures::{Form, Picture};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Tally {

@@ -5,7 +5,7 @@ use std::fmt::Display;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Key, Value};
 use lightcone_building_blocks::txn::outcome::shown;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 
 pub(crate) fn committed(key: &Key, value: impl Display) -> Item {
     Item::new(format!("{key}={value}"))

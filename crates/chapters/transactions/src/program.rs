@@ -6,9 +6,8 @@ use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::language::{Op, ReadMode};
 use lightcone_building_blocks::txn::outcome::{Request, Ret, TxnOutcome};
 use lightcone_building_blocks::txn::progress::{self, Progress};
-use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Ns, Protocol};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Program {

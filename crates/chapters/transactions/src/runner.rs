@@ -7,10 +7,10 @@ use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::txn::items::{Items, Seen};
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Ret, TxnOutcome, shown};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Protocol, Status, View, Weight};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::{Status, View, Weight};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns, Protocol};
 
 use crate::groups::asking::{self, GroupMsg, PendingRequests};
 use crate::groups::{Grouped, words};

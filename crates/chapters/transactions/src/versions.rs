@@ -2,9 +2,8 @@
 
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
-use lightcone_sim::explored::World;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::exploration::explored::World;
+use lightcone_sim::{NodeId, Protocol};
 
 use crate::groups::{Disk, Groups};
 

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::{EventId, NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::trace::{Cause, Trace};
 
 pub(super) struct Address {

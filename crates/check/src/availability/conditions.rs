@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
+use lightcone_sim::{NodeId, Ns};
 
 #[derive(Clone, Copy)]
 struct Server {

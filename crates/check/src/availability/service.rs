@@ -2,9 +2,8 @@
 
 use std::ops::Range;
 
-use lightcone_sim::call::CallStatus;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::call::CallStatus;
+use lightcone_sim::{Ns, Session};
 
 use crate::runs::RunHistory;
 

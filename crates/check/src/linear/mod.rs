@@ -42,7 +42,6 @@ use parts::Parts;
 use search::{Call, Search, SearchResult};
 use table::Steps;
 
-
 pub fn judges(model: Model) -> bool {
     matches!(model, Model::Linearizable | Model::Sequential)
 }

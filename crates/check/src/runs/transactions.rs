@@ -12,7 +12,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_sim::call::{Access, TxnStep};
+use lightcone_sim::protocol::call::{Access, TxnStep};
 use serde_json::{Value, json};
 
 use crate::history::{OpStatus, Operation};

@@ -3,11 +3,11 @@ use std::ops::Range;
 use lightcone_check::availability::service::{answered, apdex, calls, harvest, uptime};
 use lightcone_check::availability::{Availability, Level, Tally};
 use lightcone_check::runs::history_of;
-use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use serde_json::json;
 
 const PATIENCE: Ns = Ns::ms(400);

@@ -1,10 +1,8 @@
 use lightcone_check::availability::Availability;
 use lightcone_check::{Data, Operation, read, runs, write};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Scenario, WeightedOp};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario, Session};
 use lightcone_test_data::{is_sample, sample};
 
 const MAX_EVENTS: u64 = 50_000;
@@ -13,7 +11,8 @@ const MAX_EVENTS: u64 = 50_000;
 fn scenarios(entry: &ProtocolEntry) -> Vec<Scenario> {
     let mut busy = (entry.scenario)(None);
     busy.workload.clients = busy.workload.clients.max(2);
-    busy.workload.ops = entry.info.ops.iter().map(|op| WeightedOp { op: (*op).to_owned(), weight: 1 }).collect();
+    busy.workload.ops =
+        entry.info.ops.iter().map(|op| WeightedOp { op: (*op).to_owned(), weight: 1 }).collect();
     let examples = (entry.info.examples)().into_iter().map(|(_, scenario)| scenario);
     [(entry.scenario)(None), busy].into_iter().chain(examples).collect()
 }

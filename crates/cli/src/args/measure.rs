@@ -6,7 +6,7 @@ use clap::{Args, value_parser};
 use lightcone_diagram::Theme;
 use lightcone_formats::picture::Size;
 use lightcone_measure::{By, Kind, Query, Sweep};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_sim::validate::MAX_RATE;
 use serde_json::{Map, Value};
 

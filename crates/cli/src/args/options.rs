@@ -9,8 +9,8 @@ use lightcone_diagram::{Flow, Labels, Stamps, Theme, TimeScale};
 use lightcone_explore::Network;
 use lightcone_formats::picture::Size;
 use lightcone_hunt::Strategy;
+use lightcone_sim::Ns;
 use lightcone_sim::ask::Question;
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
 
 use super::values::{

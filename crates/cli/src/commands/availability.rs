@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use lightcone_check::availability::Availability;
 use lightcone_check::availability::service::{answered, apdex, calls, harvest};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};

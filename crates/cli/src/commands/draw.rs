@@ -10,9 +10,9 @@ use lightcone_formats::link::Document;
 use lightcone_formats::link::picture::CarriedRun;
 use lightcone_formats::picture::{FRAMES_PER_S, PictureLayout, Screen, Size};
 use lightcone_raster::{PaintError, Painter};
+use lightcone_sim::Session;
 use lightcone_sim::ask::Endings;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 
 use crate::Streams;

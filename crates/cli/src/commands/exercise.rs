@@ -4,9 +4,10 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use lightcone_exercises::AnyExercise;
 use lightcone_exercises::sheet::{self, Side};
-use lightcone_exercises::{AnyExercise, Practice};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_labs::Practice;
+use lightcone_sim::ProtocolEntry;
 
 use super::draw::{Kind, write_one};
 use crate::Streams;

@@ -8,10 +8,10 @@ use std::io::{self, Write};
 
 use lightcone_explore::{Limits, Order, Progress as Next, Strategy};
 use lightcone_protocols::exploration::{Query, Question, all, ask_program, find};
-use lightcone_sim::explored::LINEARIZABLE;
-use lightcone_sim::program;
-use lightcone_sim::promise::Guarantee;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
+use lightcone_sim::exploration::explored::LINEARIZABLE;
+use lightcone_sim::protocol::program;
+use lightcone_sim::protocol::promise::Guarantee;
 use lightcone_sim::runaway::Runaway;
 
 use self::answer::{Answer, ToldRun};

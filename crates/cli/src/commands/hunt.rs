@@ -10,11 +10,10 @@ use lightcone_formats::checksum::Seal;
 use lightcone_formats::link::{self, Document};
 use lightcone_hunt::{Finding, FixedParts, Hunt, Strategy, Tally};
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::TRANSPORT;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
 use lightcone_sim::words::clock;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use serde_json::{Value, json};
 
 use super::explore::interrupt::Interrupt;

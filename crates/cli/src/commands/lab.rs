@@ -14,7 +14,7 @@ use std::rc::Rc;
 use lightcone_diagram::Theme;
 use lightcone_labs as labs;
 use lightcone_lectures::deck::SlideMaker;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::args::LabCommand;
 use crate::failure::{Code, Failure};

@@ -9,7 +9,7 @@ use lightcone_lectures::deck::SlideMaker;
 use lightcone_lectures::handout::{self, PAGE, Page};
 use lightcone_lectures::{Item, Lecture, ROUTE, course};
 use lightcone_raster::Painter;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use super::draw::warn_of_letters;
 use super::slides;

@@ -3,8 +3,7 @@
 use lightcone_formats::checksum::Seal;
 use lightcone_formats::link;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry};
 
 use crate::Streams;
 use crate::failure::{Code, Failure};

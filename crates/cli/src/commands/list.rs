@@ -2,7 +2,8 @@
 
 use std::io::Write;
 
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
+use lightcone_sim::ProtocolEntry;
+use lightcone_sim::protocol::TRANSPORT;
 
 use crate::failure::{Code, Failure};
 
@@ -14,7 +15,8 @@ pub(super) fn run(registry: &[ProtocolEntry], out: &mut dyn Write) -> Result<Cod
         writeln!(out, "{}  {}. {}", entry.name, entry.title, entry.summary)?;
         let usual = (entry.default_params)();
         let settings: Vec<(String, &str)> = entry
-            .info.params
+            .info
+            .params
             .iter()
             .map(|&(name, meaning)| {
                 let default = usual.get(name).map_or_else(String::new, |value| format!("={value}"));
@@ -26,7 +28,8 @@ pub(super) fn run(registry: &[ProtocolEntry], out: &mut dyn Write) -> Result<Cod
             writeln!(out, "    {setting:<width$}  {meaning}")?;
         }
         if let Some(connected) = entry.connected {
-            let own = |name: &str| name == TRANSPORT || entry.info.params.iter().any(|(known, _)| *known == name);
+            let own =
+                |name: &str| name == TRANSPORT || entry.info.params.iter().any(|(known, _)| *known == name);
             let more = connected().info.params.iter().map(|(name, _)| *name).filter(|name| !own(name));
             let more: Vec<&str> = more.collect();
             writeln!(out, "    --transport connections, with {}", more.join(", "))?;

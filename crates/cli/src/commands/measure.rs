@@ -10,9 +10,8 @@ use lightcone_diagram::chart::Size as Room;
 use lightcone_formats::picture::Size;
 use lightcone_measure::{By, Chart, Plan, Plot, Quantity, Query, Readings};
 use lightcone_sim::measured::{Measured, Observer};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Scenario, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 
 use self::compute::compute;
 use super::draw::{Kind, write_one};

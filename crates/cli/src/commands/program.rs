@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use lightcone_exercises::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
-use lightcone_sim::program;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
+use lightcone_sim::protocol::program;
 
 use super::lab::assign::read_homework;
 use crate::failure::{Code, Failure};

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use clap::Args;
 use lightcone_exercises::puzzle::{Referee, Rung, ladder};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use super::lab::assign::read_text;
 use crate::Streams;

@@ -3,8 +3,7 @@
 use std::path::Path;
 
 use lightcone_formats::page;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry};
 
 use super::link;
 use crate::Streams;

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use lightcone_formats::slides::{Deck, SIZE};
 use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_raster::{FONTS, Painter};
+use lightcone_sim::ProtocolEntry;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 
 use super::draw::{has_ending, screen, warn_of_letters};
 use crate::Streams;

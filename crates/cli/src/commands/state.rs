@@ -2,11 +2,10 @@
 
 use std::io::{self, Write};
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogItem, View};
-use lightcone_sim::session::{Condition, Pending, PendingItem, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::{Condition, Pending, PendingItem};
+use lightcone_sim::{NodeId, Ns, Session};
 use serde_json::{Map, Value, json};
 
 use crate::Streams;
@@ -74,7 +73,9 @@ impl Moment<'_> {
                 writeln!(out, "  {}: {}{disk}", field.name, field.value)?;
             }
             for item in self.log(node, &view) {
-                let epoch = item.epoch.map_or(String::new(), |it| format!(" [{}]", self.run.simulation().epoch_name(it)));
+                let epoch = item
+                    .epoch
+                    .map_or(String::new(), |it| format!(" [{}]", self.run.simulation().epoch_name(it)));
                 let committed = if item.committed { " (committed)" } else { "" };
                 writeln!(out, "  log {}{epoch}: {}{committed}", item.index, item.text)?;
             }

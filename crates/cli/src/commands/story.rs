@@ -8,12 +8,11 @@ use lightcone_lectures::deck::event_title;
 use lightcone_sim::ask::{Answer, LaneAnswer, Question, Subject, Tone};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Guarantee;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::promise::Guarantee;
 use lightcone_sim::story::{Episode, Story};
-use lightcone_sim::time::Ns;
 use lightcone_sim::words::{clock, earliness, name, title};
+use lightcone_sim::{Ns, Session};
 use serde_json::{Value, json};
 
 use crate::Streams;

@@ -3,7 +3,7 @@
 //! `tests/all/outputs.rs` writes each kind of output twice, so it notices a writer that no longer matches.
 
 use lightcone_formats::zip;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 
 /// The start of a text that Lightcone writes, and words that follow somewhere. Other programs write such starts too.
 type Signature = (&'static str, &'static str);

@@ -6,9 +6,8 @@ use std::{env, fs};
 use lightcone_formats::link;
 use lightcone_moves::Demo;
 use lightcone_protocols::all;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::rules::{self, VARIANT};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use crate::common::lightcone_reading;
 

@@ -42,7 +42,8 @@ fn slow_the_commands_work_as_printed() {
         fs::write(folder.join(name), example(text)).unwrap();
     }
     for name in ["counter.js", "handed-in/student.js"] {
-        fs::write(folder.join(name), include_str!("../../../course/exercises/programs/counter/start.js")).unwrap();
+        fs::write(folder.join(name), include_str!("../../../course/exercises/programs/counter/start.js"))
+            .unwrap();
     }
 
     let code = code_blocks().concat();

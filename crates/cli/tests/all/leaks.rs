@@ -303,7 +303,7 @@ fn check_parts_of_runs(folder: &Folder, faults: &mut Faults) {
 fn check_logs_and_programs(folder: &Folder, faults: &mut Faults) {
     let log = folder.put("zebra.log", LOG);
     let scenario = lightcone_sim::validate::parse(&run(&["scenario", "own"]).out).unwrap();
-    let source = format!("// zebra\n{}", lightcone_sim::program::source(&scenario).unwrap());
+    let source = format!("// zebra\n{}", lightcone_sim::protocol::program::source(&scenario).unwrap());
     let program = folder.put("store.js", &source);
 
     for (file, content) in [(&log, "\"log\":"), (&program, PRIVATE)] {

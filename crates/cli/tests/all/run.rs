@@ -4,8 +4,9 @@ use serde_json::Value;
 /// Returns the first Raft example that violates an invariant, as JSON.
 fn broken() -> String {
     let raft = lightcone_protocols::find("raft").expect("Raft");
-    let examples =
-        (raft.info.examples)().into_iter().map(|(_, scenario)| serde_json::to_string(&scenario).expect("JSON"));
+    let examples = (raft.info.examples)()
+        .into_iter()
+        .map(|(_, scenario)| serde_json::to_string(&scenario).expect("JSON"));
     let violated =
         examples.into_iter().find(|scenario| lightcone_reading(scenario, &["hash", "-"]).code == 1);
     violated.expect("one of the examples breaks an invariant")

@@ -148,7 +148,9 @@ fn a_doubtful_description_runs_with_warnings() {
 #[test]
 fn no_example_gets_a_warning() {
     for entry in lightcone_protocols::all() {
-        for (title, scenario) in (entry.info.examples)().into_iter().chain([("usual", (entry.scenario)(None))]) {
+        for (title, scenario) in
+            (entry.info.examples)().into_iter().chain([("usual", (entry.scenario)(None))])
+        {
             assert_eq!(lightcone_protocols::warnings(&scenario, entry), [""; 0], "{}: {title}", entry.name);
         }
     }

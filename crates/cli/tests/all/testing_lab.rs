@@ -2,8 +2,8 @@
 
 use lightcone_explore::{Limits, Progress};
 use lightcone_hunt::{FixedParts, Hunt};
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 
 const LAB: &str = "prod/testing";
 
@@ -47,7 +47,8 @@ fn the_hunt_finds_and_shrinks_the_runs_of_the_lab() {
 fn the_explorer_finds_the_run_of_the_lab_and_none_after_the_fix() {
     let searches = text().split('`').filter_map(|code| code.strip_prefix("lightcone explore "));
     let searches = searches.map(|words| {
-        let mut search = lightcone_protocols::exploration::ask_written(words, Limits::default()).unwrap().search;
+        let mut search =
+            lightcone_protocols::exploration::ask_written(words, Limits::default()).unwrap().search;
         while search.run(u64::MAX).unwrap() == Progress::More {}
         search
     });

@@ -1,10 +1,8 @@
 //! Tests of hand-written scenarios and of `lightcone state`.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Condition, Session};
-use lightcone_sim::time::Ns;
-use lightcone_sim::validate;
+use lightcone_sim::session::Condition;
+use lightcone_sim::{Action, Ns, Scenario, Session, validate};
 use serde_json::{Value, json};
 
 use crate::common::{Printed, lightcone_reading};

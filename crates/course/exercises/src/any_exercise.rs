@@ -2,7 +2,7 @@
 
 use lightcone_diagram::{Scene, Sheet, Theme, svg_on};
 use lightcone_labs::{Practice, Room};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::exercise::{Exercise, ROOM};
 use crate::question::Question;

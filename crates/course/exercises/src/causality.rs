@@ -4,7 +4,8 @@ use std::fmt::Write;
 
 use itertools::Itertools;
 use lightcone_labs::ExerciseKind;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::Trace;
 
 use crate::exercise::{Blank, Dice, Exercise, Form, NODES, run};

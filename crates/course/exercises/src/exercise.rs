@@ -3,7 +3,7 @@
 use lightcone_diagram::{Flow, LayerKind, Scene, Sheet, Stamps, Theme, TimeScale, View, svg_on};
 use lightcone_formats::picture::{Picture, PictureLayout, Size};
 use lightcone_labs::{ExerciseKind, Practice, Room, end, typed};
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 

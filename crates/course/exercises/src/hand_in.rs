@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::scenario::{Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Ns, Scenario};
 use serde::{Deserialize, Serialize};
 
 use crate::VERSION;

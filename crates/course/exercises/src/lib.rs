@@ -32,7 +32,6 @@ pub use exercise::{Blank, Exercise, Form};
 pub use grade::{Cell, Grader, Item, MAX_EVENTS, Mark, Marking, PartScore, Score, Subject};
 pub use grades::{Grades, Row};
 pub use hand_in::{Edits, HandIn, MAX_BYTES, tidy};
-pub use lightcone_labs::{ExerciseKind, Practice, Topic};
 pub use points::Points;
 pub use upload::Upload;
 

@@ -3,8 +3,8 @@
 //! A question that is answered by pointing or typing has choices too, which the run judges like any others. The reader
 //! does not see them: they are the right answer and the mistakes that the author expects.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::{NodeId, Ns};
 use serde::{Deserialize, Serialize};
 
 use crate::beats::StepBeat;

@@ -4,11 +4,10 @@ use lightcone_diagram::focus::{MOST_GROUPS, find};
 use lightcone_diagram::{NoBoard, View};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Entry, Scenario};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario, Session};
 
 use crate::changes;
 use crate::evidence::Fact;

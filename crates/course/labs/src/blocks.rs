@@ -4,8 +4,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_diagram::Ink;
+use lightcone_sim::Ns;
 use lightcone_sim::scenario::spelling::unknown_name;
-use lightcone_sim::time::Ns;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serializer};
 use toml_parser::Source;

@@ -1,7 +1,7 @@
 //! Steps that ask for the board in place of a time axis.
 
 use lightcone_diagram::{Flow, Layout, NoBoard, Space, View};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
 
@@ -46,8 +46,7 @@ impl Scene {
 
         let (view, space) = self.sized(room);
         let story = Story::of(self.run.trace());
-        let whole =
-            Layout::board(&*self.run, &story, &view, space, self.has_headings, self.ink_in_page())?;
+        let whole = Layout::board(&*self.run, &story, &view, space, self.has_headings, self.ink_in_page())?;
         Ok(whole.board_at(&*self.run, &story, self.playhead))
     }
 }

@@ -1,6 +1,6 @@
 //! Chooses the sentences of a step that stand below a slide's picture.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::lab::Step;
 use crate::mentions::mentions_table;

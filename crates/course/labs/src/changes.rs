@@ -3,9 +3,9 @@
 //! Links and hand-ins hold only the entries, so the gestures are recognised from those.
 
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::scenario::{Action, Entry, Target};
+use lightcone_sim::scenario::{Entry, Target};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 
 pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
     // The first entry of each change that later entries may still join.

@@ -2,8 +2,7 @@
 
 use lightcone_diagram::chart::{number, with_unit};
 use lightcone_measure::{Chart, Job, Kind, Plan, Plot, numeric};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde::Deserialize;
 use serde_json::Value;
 

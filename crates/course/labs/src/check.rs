@@ -2,9 +2,7 @@
 
 use lightcone_diagram::chart::with_unit;
 use lightcone_sim::ask::{Question, patched};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
+use lightcone_sim::{ProtocolEntry, Scenario, Session};
 
 use crate::StepBeat;
 use crate::judge::{Judge, end};

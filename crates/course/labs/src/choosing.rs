@@ -8,10 +8,10 @@
 use std::collections::BTreeSet;
 
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::session::PendingItem;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant};
+use lightcone_sim::{Action, Ns, Scenario};
 
 use crate::judge::Judge;
 

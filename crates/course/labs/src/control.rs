@@ -2,10 +2,7 @@
 
 use lightcone_diagram::chart::with_unit;
 use lightcone_measure::{get, merge, set};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario, Session};
 use serde_json::Value;
 
 use crate::error::{TextError, instead};

@@ -1,7 +1,7 @@
 //! Recognises a run that reaches a task's goal only because the reader has deleted the lab's own fault or call.
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Entry, Scenario, Target};
+use lightcone_sim::scenario::{Entry, Target};
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use crate::judge::{Judge, end};
 use crate::lab::Task;

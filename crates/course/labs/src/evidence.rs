@@ -1,8 +1,8 @@
 //! Finds the event that decides a predicate, and the diagram elements that show it.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, OpRecord, Trace};
 
 use crate::judge::Judge;

@@ -2,10 +2,9 @@
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::find_named;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Entry;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
+use lightcone_sim::{Ns, ProtocolEntry};
 
 use crate::choosing::continued;
 use crate::evidence::Fact;
@@ -110,7 +109,8 @@ impl Judge<'_> {
                     (Some(_), Some(first)) => {
                         let name = match fact.predicate {
                             Predicate::Violated(name) => {
-                                find_named(&self.session.simulation().declared_monitors(), name).unwrap_or(name)
+                                find_named(&self.session.simulation().declared_monitors(), name)
+                                    .unwrap_or(name)
                             }
                             _ => first,
                         };

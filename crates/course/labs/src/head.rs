@@ -1,9 +1,9 @@
 //! The serde types for a lab's front matter and blocks. `docs/reference/lab-reference.md` describes each key.
 
 use lightcone_diagram::IllustrationView;
+use lightcone_sim::Ns;
 use lightcone_sim::ask::Question;
-use lightcone_sim::illustration::Kind;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::Kind;
 use serde::Deserialize;
 
 use crate::answers::AnswerKind;

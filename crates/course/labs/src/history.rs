@@ -1,9 +1,9 @@
 //! Detects reads that miss an acknowledged write.
 
-use lightcone_sim::call::{CallStatus, Request, Returned};
+use lightcone_sim::Session;
 use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::call::{CallStatus, Request, Returned};
 use lightcone_sim::trace::OpRecord;
 use serde_json::Value;
 

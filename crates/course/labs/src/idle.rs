@@ -2,7 +2,7 @@
 
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Focus, Ink};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::scenario::{Entry, Target};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{EventKind, Trace};

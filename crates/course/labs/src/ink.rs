@@ -3,8 +3,8 @@
 
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Focus, Ink};
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 
 use crate::lab::Step;

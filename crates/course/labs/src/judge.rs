@@ -2,15 +2,15 @@
 
 use lightcone_check::{Question, runs};
 use lightcone_diagram::focus::has_label;
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId};
 use lightcone_sim::monitor::is_named;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::View;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::scenario::postpone::postponements;
-use lightcone_sim::scenario::{Action, Entry};
-use lightcone_sim::session::{Condition as Runs, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Condition as Runs;
 use lightcone_sim::trace::{Cause, FateKind, OpRecord};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use crate::checkers::checker;
 use crate::history::missed_writes;

@@ -1,8 +1,8 @@
 //! Checks that a predicate names only things that its run has.
 
 use lightcone_sim::monitor::find_named;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{KINDS, Scenario};
+use lightcone_sim::scenario::KINDS;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use crate::blocks::parse;
 use crate::error::{TextError, instead};
@@ -62,7 +62,8 @@ impl Predicate {
         let source = format!("when = {{ {bare} }}");
         let Block { when } = parse(&source).map_err(|error| error.text)?;
 
-        let monitors = &(entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?.simulation().declared_monitors();
+        let monitors =
+            &(entry.start)(scenario.clone()).map_err(|bad| bad.to_string())?.simulation().declared_monitors();
         let mut scenario = scenario.clone();
         scenario.workload.clients = scenario.workload.clients.max(MAX_CLIENTS);
         let known = Known { entry, monitors, scenario: &scenario, registry: &[*entry] };

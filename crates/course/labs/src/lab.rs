@@ -6,9 +6,9 @@ use std::str::FromStr;
 use lightcone_check::Model;
 use lightcone_sim::ask::Question;
 use lightcone_sim::ids::{BadId, EventId, MsgId};
-use lightcone_sim::scenario::{Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Ns, Scenario};
 use serde::Deserialize;
 
 use crate::answers::Answers;

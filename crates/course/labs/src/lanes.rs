@@ -1,8 +1,8 @@
 //! Chooses one order of lanes for all scenes of a step.
 
 use lightcone_diagram::shared_lane_order;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, NodeId, Scenario};
 
 use crate::lab::Step;
 use crate::scene::{Scene, Scenes};

@@ -3,9 +3,7 @@
 use std::sync::OnceLock;
 
 use lightcone_diagram::{Focus, Ink};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use serde::Deserialize;
 
 use crate::blocks::{ink, written};

@@ -9,7 +9,7 @@
 //! - [`check`](fn@check) runs a lab's scenarios and verifies every claim.
 //! - [`StepBeat`] is one clicker press in a lecture.
 //! - [`Scenes`] gives a step's picture at each beat: its run, its moment and its focus.
-//! - [`Judge`] evaluates a [`Predicate`] on a run.
+//! - [`Judge`] evaluates a [`Predicate`](predicate::Predicate) on a run.
 //! - [`lessons`](fn@lessons) are ready-made runs with presenter notes.
 //! - [`search`] finds labs, demos and protocols.
 //! - [`glossary`](fn@glossary) defines the field's terms. [`explained`] lists those that a step introduces.
@@ -100,7 +100,6 @@ pub use measure::{Calls, Measure};
 pub use pauses::Pause;
 pub use place::Place;
 pub use practice::{ExerciseKind, Practice, Topic};
-pub use predicate::{Bound, Predicate};
 pub use prose::{Block, Inline, Target, linked, paragraphs, summed_up};
 pub use quantity::Quantity;
 pub use read::read;
@@ -110,7 +109,6 @@ pub use summary::{Outline, Summary};
 pub use table::{Case, Cell, CellQuery, Row, Table};
 pub use tools::Tool;
 pub use world::moment_of;
-
 
 /// The latest format. [`read`](fn@read) takes the earlier one too.
 pub const FORMAT: u32 = 2;

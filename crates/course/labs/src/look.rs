@@ -1,8 +1,8 @@
 //! The settings of a step's `look` block.
 
 use lightcone_diagram::Ink;
+use lightcone_sim::Ns;
 use lightcone_sim::ask::Question;
-use lightcone_sim::time::Ns;
 use serde_json::{Value, json};
 
 use crate::lab::Selection;

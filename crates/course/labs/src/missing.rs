@@ -1,9 +1,9 @@
 //! Explains to the reader why a predicate does not yet hold for their run.
 
 use lightcone_measure::Keys;
+use lightcone_sim::Session;
 use lightcone_sim::monitor::find_named;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use crate::evidence::Fact;
 use crate::judge::Judge;
@@ -198,7 +198,8 @@ fn count_clause(bound: Bound, holds: bool, noun: &str, more: &str, state: &str) 
 
 fn role(session: &dyn Session, role: &Role, holds: bool) -> String {
     // Match the lane header's wording: “leader 2”.
-    let epoch = role.epoch.map(|epoch| session.simulation().epoch_name(epoch)).filter(|name| !name.is_empty());
+    let epoch =
+        role.epoch.map(|epoch| session.simulation().epoch_name(epoch)).filter(|name| !name.is_empty());
     let is = epoch.map_or_else(|| role.is.clone(), |epoch| format!("{} {epoch}", role.is));
     match role.node {
         Some(node) => format!("{node} {} {is}", if holds { "is" } else { "is not" }),

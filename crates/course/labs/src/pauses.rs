@@ -1,7 +1,7 @@
 //! Pauses divide a step's text into parts, so that its picture builds up with the text.
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 
 use crate::beats::StepBeat;
 use crate::lab::Step;

@@ -3,7 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::trace::Trace;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

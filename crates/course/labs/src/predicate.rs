@@ -1,8 +1,7 @@
 //! Predicates over runs.
 
 use lightcone_check::Model;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::blocks::{maybe_write, maybe_written, write, written};

@@ -1,7 +1,7 @@
 //! Prose: Markdown as a small tree. The renderer builds elements from it, so nothing in it can be interpreted as HTML.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::time::Ns;
 use pulldown_cmark::{Event, Tag, TagEnd};
 
 use crate::asides::Aside;

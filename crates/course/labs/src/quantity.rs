@@ -5,9 +5,7 @@ use std::sync::OnceLock;
 
 use lightcone_measure::{Example, Query, Recorder, changed};
 use lightcone_sim::measured::Measured;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
 

@@ -3,9 +3,8 @@
 use std::ops::Range;
 
 use lightcone_diagram::Ink;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Progress;
+use lightcone_sim::{ProtocolEntry, Scenario, Session};
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 use crate::answers::Answers;
@@ -496,7 +495,9 @@ fn text_until_end_tag<'a>(
 }
 
 fn monitors(entry: &ProtocolEntry, scenario: &Scenario) -> Vec<&'static str> {
-    (entry.start)(scenario.clone()).map(|session| session.simulation().declared_monitors()).unwrap_or_default()
+    (entry.start)(scenario.clone())
+        .map(|session| session.simulation().declared_monitors())
+        .unwrap_or_default()
 }
 
 pub(crate) fn protocol_of<'a>(

@@ -3,9 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Entry, Scenario};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{ProtocolEntry, Scenario, Session};
 
 use crate::judge::{Judge, end};
 use crate::lab::{Choice, Prediction};

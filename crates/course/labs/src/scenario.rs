@@ -1,10 +1,10 @@
 //! Builds a lab's scenario by applying TOML overrides to the protocol's default.
 
 use lightcone_measure::{fitted, merge};
-use lightcone_sim::program;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::protocol::program;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::scenario::shorthand::{number_entries, times_to_ns};
-use lightcone_sim::scenario::{Entry, Scenario};
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde_json::{Map, Value};
 
 use crate::error::{TextError, instead};

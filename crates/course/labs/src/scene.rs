@@ -9,15 +9,11 @@ use lightcone_diagram::focus::{MOST_GROUPS, find, split_remark};
 use lightcone_diagram::{Flow, Focus, Frame, Ink, Layout, MIN_TEXT_PX, Selected, View, illustrate};
 use lightcone_measure::Example;
 use lightcone_sim::ask::{Answer, Knowledge, Question, WholeRun};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::rules;
-use lightcone_sim::scenario::{Entry, Scenario};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario, Session, rules};
 
 use crate::beats::StepBeat;
 use crate::evidence::{Fact, with_causes};

@@ -3,9 +3,8 @@
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::{Episode, Story};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use crate::evidence::with_causes;
 use crate::judge::end;
@@ -109,7 +108,8 @@ impl<'a> Sequel<'a> {
         let Some(episode) = self.summary_episodes(now).pop() else { return Vec::new() };
         let trace = self.run.trace();
         let is_related = |id| episode.events().any(|own| self.story.are_of_one_wave(own, id));
-        let refuses = |id| self.run.message(id).is_some_and(|it| self.run.simulation().legend().is_refusal(&it.label));
+        let refuses =
+            |id| self.run.message(id).is_some_and(|it| self.run.simulation().legend().is_refusal(&it.label));
         let is_obstacle = |&id: &MsgId| {
             trace
                 .sender(id)

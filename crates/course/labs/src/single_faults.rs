@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Entry, Scenario, Target};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Entry, Target};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::beats::StepBeat;
 use crate::judge::{Judge, end};

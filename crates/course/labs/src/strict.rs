@@ -3,8 +3,7 @@
 use lightcone_diagram::focus::{MOST_GROUPS, find};
 use lightcone_diagram::{Focus, IllustrationView, Selected, audit, flaws, state_names};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use crate::beats::StepBeat;
 use crate::error::instead;

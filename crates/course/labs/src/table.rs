@@ -1,9 +1,7 @@
 //! A table whose cells are runs: each is computed, and judged or measured, when the table is shown or checked.
 
 use lightcone_diagram::chart::{Axis, Cause, Line, Panel, Plot, Point, Style};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 
 use crate::error::TextError;
 use crate::head::{ColumnBlock, TableBlock};

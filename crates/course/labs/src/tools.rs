@@ -1,6 +1,6 @@
 //! Chooses the tools that a task offers.
 
-use lightcone_sim::scenario::Action;
+use lightcone_sim::Action;
 
 use crate::error::instead;
 use crate::lab::Lab;

@@ -2,8 +2,7 @@
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use crate::read::run;
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use lightcone_formats::link::Document;
 use lightcone_labs::{Lab, Scenes, Step, StepBeat, paragraphs, right};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::scene::{for_audience, scene_document};
 use crate::{Item, Story};

@@ -5,15 +5,14 @@ use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use lightcone_exercises::AnyExercise;
 use lightcone_diagram::chart::{Plot, Size as ChartSize};
 use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Flow, Focus, Theme, escape_markup, logs, longest_log, svg_on};
+use lightcone_exercises::AnyExercise;
 use lightcone_formats::picture::{Screen, Size};
 use lightcone_labs::{Lab, Room, Scenes, Step, StepBeat, Table, paragraphs};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::session::Session;
+use lightcone_sim::{ProtocolEntry, Session};
 
 use crate::{Content, Item, LabBeat, Stop, Story, intro};
 

@@ -21,8 +21,7 @@ use std::ops::Range;
 
 use lightcone_labs::{OFFERED, Summary};
 use lightcone_sim::recorded::is_sketch;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use lightcone_sketch::{Remark, Sketch};
 
 pub use beats::{Beat, Content, LabBeat, step_text};

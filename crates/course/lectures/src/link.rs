@@ -1,7 +1,7 @@
 //! A lecture in a link: `labs/#lecture/1~` and its text, deflated, in URL-safe base64.
 
 use lightcone_formats::link::{pack, public, unpack};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::{FORMAT, Item, Lecture, MAX_BYTES, course};
 

@@ -4,8 +4,8 @@ use lightcone_diagram::focus::find;
 use lightcone_diagram::{Focus, Ink};
 use lightcone_formats::link::Document;
 use lightcone_labs::{Lab, Scene, Step};
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use serde_json::Value;
 
 /// Returns the document that shows one of the step's scenes, with the step's view and panels.

@@ -7,11 +7,9 @@ use lightcone_formats::link::{self, Document};
 use lightcone_formats::picture::Screen;
 use lightcone_labs::{Lesson, lessons};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::rules::VARIANT;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::Narration;
-use lightcone_sim::session::Session;
+use lightcone_sim::{ProtocolEntry, Scenario, Session};
 use serde_json::Value;
 
 use crate::Item;

@@ -1,6 +1,6 @@
 //! A search without its protocol's type, for programs that choose the protocol by name.
 
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 
 use super::{Counterexample, Exploration, Growth, Limits, Progress, Report, Strategy};
 use crate::choice::Intervention;

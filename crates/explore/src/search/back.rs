@@ -1,6 +1,6 @@
 //! Reconstructs the path from an initial state to a violation.
 
-use lightcone_sim::explored::Broken;
+use lightcone_sim::exploration::explored::Broken;
 
 use super::exploration::Exploration;
 use super::{Counterexample, Progress};

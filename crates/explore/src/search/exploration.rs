@@ -1,6 +1,6 @@
 //! The search loop, independent of the protocol's types.
 
-use lightcone_sim::explored::Broken;
+use lightcone_sim::exploration::explored::Broken;
 
 use super::back::stuck;
 use super::level::Level;
@@ -33,7 +33,7 @@ pub(super) struct Exploration {
     pub(super) expanded: u64,
     pub(super) generated: u64,
     pub(super) stand_for: u64,
-    /// A bit mask of the [`lightcone_sim::explored::Explored::SOMETIMES`] properties satisfied so far.
+    /// A bit mask of the [`lightcone_sim::exploration::explored::Explored::SOMETIMES`] properties satisfied so far.
     pub(super) sometimes: u32,
     pub(super) walk: Walk,
     pub(super) batch: Batch,

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::exploration::Exploration;
 use crate::space::StateSpace;

@@ -7,7 +7,7 @@
 use std::panic::resume_unwind;
 use std::thread;
 
-use lightcone_sim::explored::Broken;
+use lightcone_sim::exploration::explored::Broken;
 
 use super::back::stuck;
 use super::exploration::Exploration;

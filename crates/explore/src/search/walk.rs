@@ -1,6 +1,6 @@
 //! Random walks: each starts in an initial state and picks a random successor at every step.
 
-use lightcone_sim::explored::Broken;
+use lightcone_sim::exploration::explored::Broken;
 
 use super::back::stuck;
 use super::exploration::Exploration;

@@ -3,9 +3,9 @@
 use std::any::Any;
 use std::marker::PhantomData;
 
-use lightcone_sim::explored::{Explored, World};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::registry;
+use lightcone_sim::exploration::explored::{Explored, World};
+use lightcone_sim::protocol::start_session;
+use lightcone_sim::{NodeId, Nodes};
 
 use super::{StateSpace, TooBig};
 use crate::assumptions::{AnyAssumptions, Assumptions, Network, Ticks, Watched};
@@ -71,7 +71,7 @@ impl<P: Explored> Space<P> {
     /// Fails if the assumptions exceed the explorer's limits.
     pub fn new(protocol: P, assumptions: Assumptions<P>) -> Result<Space<P>, TooBig> {
         let Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed } = assumptions;
-        let model = AnyModel::with_ops(protocol, nodes, narrowed, Runs::of::<P>(registry::start::<P>), ops);
+        let model = AnyModel::with_ops(protocol, nodes, narrowed, Runs::of::<P>(start_session::<P>), ops);
         let any = AnySpace::new(model, AnyAssumptions { network, budgets, watched, idle_waits, ticks })?;
         Ok(Space { any, protocol: PhantomData })
     }

@@ -1,8 +1,8 @@
 //! The history part of a state: the milestones reached, and the possible linearizations of client calls. A *milestone*
 //! is a fact that is remembered for ever once a state makes it true.
 
-use lightcone_sim::explored::{Broken, LINEARIZABLE};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, LINEARIZABLE};
 
 use super::StateSpace;
 use crate::linear::Orders;

@@ -1,7 +1,7 @@
 //! Resolves cache misses. This is the only module in which the search runs a protocol's handlers.
 
-use lightcone_sim::explored::LINEARIZABLE;
-use lightcone_sim::single_step::Answers;
+use lightcone_sim::exploration::explored::LINEARIZABLE;
+use lightcone_sim::exploration::single_step::Answers;
 
 use super::StateSpace;
 use super::batch::CacheMiss;

@@ -16,9 +16,8 @@ mod words;
 
 use std::fmt;
 
-use lightcone_sim::explored::{Broken, Milestone};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::session::Session;
+use lightcone_sim::exploration::explored::{Broken, Milestone};
+use lightcone_sim::{NodeId, Nodes, Session};
 
 pub(crate) use self::batch::Batch;
 pub use self::handle::{AnySpace, Space};
@@ -344,7 +343,7 @@ impl StateSpace {
         broken.filter(|broken| self.tables.watched.has(broken.property))
     }
 
-    /// Returns a bit mask of the [`lightcone_sim::explored::Explored::SOMETIMES`] properties that hold in a state.
+    /// Returns a bit mask of the [`lightcone_sim::exploration::explored::Explored::SOMETIMES`] properties that hold in a state.
     pub fn sometimes(&self, state: &[u32]) -> u32 {
         if self.rules.traits.sometimes.is_empty() {
             return 0;

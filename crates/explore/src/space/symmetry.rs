@@ -1,6 +1,6 @@
 //! Symmetry reduction: merges states that differ only by a permutation of interchangeable nodes.
 //!
-//! A protocol declares groups of [`interchangeable`](lightcone_sim::explored::Explored::interchangeable) servers. Two
+//! A protocol declares groups of [`interchangeable`](lightcone_sim::exploration::explored::Explored::interchangeable) servers. Two
 //! states are equivalent if a permutation within these groups maps one to the other. All equivalent states get the same
 //! canonical form, in two steps:
 //!
@@ -12,8 +12,8 @@
 //! Every permutation is a sequence of swaps of adjacent group members. The effect of each swap on a node state, message
 //! or history is cached.
 
-use lightcone_sim::explored::Names;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::Names;
 
 use super::{StateSpace, TooBig};
 use crate::assumptions::Network;

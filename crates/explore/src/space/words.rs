@@ -1,6 +1,6 @@
 //! Describes actions for display.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::StateSpace;
 use crate::choice::{Choice, Intervention, Move};

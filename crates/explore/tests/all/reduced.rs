@@ -3,11 +3,9 @@
 use lightcone_explore::{
     Assumptions, Budgets, Limits, Network, Order, Progress, Report, Search, Space, Strategy, Watched,
 };
-use lightcone_sim::explored::{Broken, Explored, Milestone, Names, World};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::{Ctx, Event, Protocol};
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, Names, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol};
 
 /// A protocol whose behaviour is a pseudo-random function of the seed, the node's state and its input.
 #[derive(Debug)]

@@ -4,11 +4,9 @@ use lightcone_explore::{
     Assumptions, Budgets, Choice, Counterexample, Intervention, Limits, Network, Progress, Report, Search,
     Space, Watched, minimal,
 };
-use lightcone_sim::explored::{Explored, Milestone, World};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::{Ctx, Event, Protocol};
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Explored, Milestone, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol};
 
 /// A sends 1 and 2 to B, which records each distinct value in arrival order.
 #[derive(Debug, Default)]

@@ -6,13 +6,10 @@ use lightcone_explore::{
     Assumptions, Budgets, Limits, Narrowed, Network, Order, Progress, Report, Search, Space, Strategy, Ticks,
     Watched, linear, story,
 };
-use lightcone_sim::explored::{Broken, Contents, Explored, LINEARIZABLE, Object, World};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Protocol};
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Broken, Contents, Explored, LINEARIZABLE, Object, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Run, Scenario};
 
 /// Each server holds one value. Clients write to the first server and read from the last, which is updated
 /// asynchronously.

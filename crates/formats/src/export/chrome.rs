@@ -12,10 +12,9 @@
 //! An imported span keeps its duration and attributes. A thread's slices must nest, so a span that outlasts the
 //! enclosing one becomes a short slice plus an asynchronous slice of its full duration.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::{EventRecord, FateKind};
+use lightcone_sim::{NodeId, Ns, Session};
 use serde_json::{Value, json};
 
 use super::{events, heading, service_names, summary};

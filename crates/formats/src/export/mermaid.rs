@@ -5,9 +5,7 @@
 
 use std::fmt::Write;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use super::heading;
 use super::sequence::{Arrow, LACKS, Row, lane_name, rows, title};

@@ -15,10 +15,9 @@ mod sequence;
 mod shiviz;
 mod tikz;
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::EventRecord;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::hosts::Hosts;
 

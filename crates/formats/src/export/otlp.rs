@@ -21,9 +21,8 @@ use std::hash::Hasher;
 use lightcone_sim::hash::PortableHasher;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord, FateKind};
+use lightcone_sim::{Ns, Session};
 use serde_json::{Value, json};
 
 use self::imported::Imported;

@@ -4,8 +4,7 @@
 //! Otherwise it expects no violation and the same run hash.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use super::heading;
 use crate::link::public;

@@ -3,11 +3,10 @@
 //! A sequence diagram has one arrow per row, placed where the message arrived or was lost. So it shows no send times,
 //! crossing messages or durations.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::{Annotation, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::session::Annotation;
 use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use super::{plain, summary};
 use crate::lines::{Line, Lines};

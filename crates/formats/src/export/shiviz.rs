@@ -8,8 +8,7 @@
 
 use std::fmt::Write;
 
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 use serde_json::json;
 
 use super::{events, summary};

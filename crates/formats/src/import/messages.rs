@@ -1,7 +1,7 @@
 //! Derives happens-before from messages.
 
+use lightcone_sim::causality::vectors::Pasts;
 use lightcone_sim::pauses;
-use lightcone_sim::vectors::Pasts;
 
 use super::{BadTrace, Event, ExternalTrace, Lanes, MESSAGE_CYCLE};
 

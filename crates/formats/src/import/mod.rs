@@ -33,14 +33,13 @@ mod zipkin;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use lightcone_sim::vectors::Pasts;
+use lightcone_sim::causality::vectors::Pasts;
 
 pub use self::foreign::foreign;
 pub use self::kind::Kind;
 pub use self::open::{MAX_LOG, Reading, open};
 pub use self::run::{ImportedRun, opened, scenario, scenario_with_pauses};
 pub use self::shiviz::{Parser, Recorded, unread};
-
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadTrace {

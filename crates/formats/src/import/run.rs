@@ -1,11 +1,9 @@
 //! Converts an imported trace to a scenario.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::pauses;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::{self, Detail, LoggedEvent, Message, Recording};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::{BadScenario, MAX_TEXT};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, pauses};
 use serde_json::{Map, Value};
 
 use super::{BadTrace, ExternalTrace};

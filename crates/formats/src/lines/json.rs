@@ -2,10 +2,9 @@
 
 use std::io;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes, TimerId};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::trace::{Cause, EventRecord, FateKind, MessageRecord};
+use lightcone_sim::{LocalNs, NodeId, Nodes, Ns, Session};
 use serde::{Serialize, Serializer};
 
 use super::Line;

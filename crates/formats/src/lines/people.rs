@@ -2,12 +2,11 @@
 
 use std::io;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::recorded::STEP;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventRecord, FateKind};
 use lightcone_sim::words::earliness;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use super::{Line, label};
 use crate::hosts::Hosts;

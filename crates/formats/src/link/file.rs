@@ -1,8 +1,9 @@
 //! The saved file: a document as JSON.
 
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::located;
 use lightcone_sim::scenario::named::NamedEntries;
-use lightcone_sim::scenario::{Scenario, located};
 use lightcone_sim::validate::{self, BadScenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Serializer, Value};

@@ -1,7 +1,6 @@
 //! Opens runs of moves.
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use super::{BadLink, Document};
 use crate::text::push_encoded;

@@ -4,9 +4,8 @@
 //! in a text chunk with that keyword.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::RemarkKind;
-use lightcone_sim::session::Session;
+use lightcone_sim::{Scenario, Session};
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 
 use super::public::{self, Withheld};

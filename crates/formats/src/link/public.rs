@@ -9,11 +9,9 @@ use std::fmt;
 
 use lightcone_moves::Puzzle;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
-use lightcone_sim::{program, recorded};
+use lightcone_sim::protocol::program;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, Ns, ProtocolEntry, Scenario, Session, recorded};
 use lightcone_sketch::Sketch;
 use serde_json::Value;
 

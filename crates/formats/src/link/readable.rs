@@ -1,10 +1,10 @@
 //! The readable form of a link: a protocol name, and the differences from its default scenario.
 
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::SKETCH;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
+use lightcone_sim::{Ns, ProtocolEntry};
 use serde_json::Value;
 
 use super::{BadLink, Document, LATEST_VERSION, Names, is_quiet, moves, quiet, version_of};

@@ -2,9 +2,9 @@
 //! after an edit. The other shows whether the nodes' own clocks put events in their true order.
 
 use lightcone_diagram::{BothEndings, Flow, Layout, Scene, View, by_clocks};
+use lightcone_sim::Session;
 use lightcone_sim::ask::{Endings, Question};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 
 use super::screen::Extras;

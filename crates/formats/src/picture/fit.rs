@@ -1,8 +1,7 @@
 //! Lays out a run so that it fills the available space and stays legible.
 
 use lightcone_diagram::{Flow, Layout, Space, TimeScale, View};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 /// The default size across the lanes. Lanes spread out to use it.
 const ACROSS_PX: f64 = 560.0;

@@ -1,9 +1,9 @@
 //! Draws a run "in fog": only the part that one node knows of. That part grows as the node receives messages, so each
 //! moment needs its own layout.
 
+use lightcone_sim::Session;
 use lightcone_sim::ask::{Knowledge, WholeRun};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use super::{PictureLayout, Screen};
 

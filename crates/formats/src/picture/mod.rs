@@ -21,9 +21,8 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::Card;
 use lightcone_sim::scenario::located;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 use serde_json::{Map, Value};
 
 use self::screen::Extras;

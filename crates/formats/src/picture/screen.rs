@@ -5,11 +5,8 @@ use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Focus, Ink, Scene, Selected, Stamps, TimeScale, View};
 use lightcone_sim::ask::{Answer, Question};
 use lightcone_sim::order::Key;
-use lightcone_sim::rules;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Session, rules};
 use serde_json::{Map, Value};
 
 use super::sign::{self, Sign};

@@ -1,8 +1,8 @@
 //! The *sign*: a notice below a picture that names a rule that is switched off, a failure, or a violation.
 
 use lightcone_diagram::Scene;
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use super::Picture;
 

@@ -6,10 +6,9 @@ use lightcone_diagram::{AUTO_STATE, Anchor, Flow, Fold, Layer, Layout, Scene, Te
 use lightcone_sim::ask::{Question, Subject};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
 use lightcone_sim::words::clock;
+use lightcone_sim::{Ns, Session};
 
 use super::screen::Extras;
 use super::views::Pen;

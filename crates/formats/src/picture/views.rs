@@ -8,9 +8,9 @@ use lightcone_diagram::{
     Anchor, Class, Flow, Frame, Geometry, Layer, LogEntry, LogRow, Notices, Scene, Shape, Sheet, Theme, View,
     cluster, has_logs, illustrate, lane_order, logs, longest_log,
 };
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use crate::drawing::{Drawing, rounded};
 use crate::slides::wrapped;
@@ -121,7 +121,9 @@ fn log_scene(
         let mut rows = logs(session, &servers, now, (longest.saturating_sub(count), count));
         let filler = filler(&rows);
         for LogEntry { item, .. } in rows.iter_mut().flat_map(|row| &mut row.entries) {
-            let Some(epoch) = item.epoch.map(|epoch| session.simulation().epoch_name(epoch)) else { continue };
+            let Some(epoch) = item.epoch.map(|epoch| session.simulation().epoch_name(epoch)) else {
+                continue;
+            };
             if Some(&item.text) == filler.as_ref() {
                 item.text = epoch;
             } else if lines == 1 {
@@ -173,8 +175,11 @@ fn log_scene(
         }
         desc += &format!(" {name}: {} entries, {progress}.", row.length);
         for entry in &row.entries {
-            let epoch =
-                entry.item.epoch.filter(|_| lines > 1).map(|epoch| (session.simulation().epoch_name(epoch), small));
+            let epoch = entry
+                .item
+                .epoch
+                .filter(|_| lines > 1)
+                .map(|epoch| (session.simulation().epoch_name(epoch), small));
             let epoch = epoch.filter(|(name, _)| *name != entry.item.text);
             log_entry(&mut pen, entry, [x(entry.item.index) + 3.0, top, cell - 6.0, high], size, epoch);
         }
@@ -235,7 +240,11 @@ fn event_scene(session: &dyn Session, now: Key, size: f64, room: (f64, f64)) -> 
     let trace = session.trace();
     let end = trace.count_until(now);
     let row = |&id: &EventId| {
-        Some(vec![id.to_string(), trace.when(trace.event(id)?.at()), lightcone_sim::words::sentence(session, id, now)])
+        Some(vec![
+            id.to_string(),
+            trace.when(trace.event(id)?.at()),
+            lightcone_sim::words::sentence(session, id, now),
+        ])
     };
     let mut rows = vec![["Event", "Time", "What happened"].map(str::to_owned).to_vec()];
     rows.extend(

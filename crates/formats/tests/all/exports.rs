@@ -18,11 +18,9 @@ use crate::flows::flows;
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import::{self, BadTrace, ExternalTrace, Kind};
 use lightcone_formats::picture::Picture;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 use lightcone_test_data::{is_sample, sample};
 use lightcone_tests::random::Random;
 

@@ -7,10 +7,8 @@ mod states;
 
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import::{self, ExternalTrace, ImportedRun, Kind, Reading};
-use lightcone_sim::pauses;
 use lightcone_sim::recorded::ENTRY;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
+use lightcone_sim::{Action, Session, pauses};
 
 use crate::flows::flows;
 

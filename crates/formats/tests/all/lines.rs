@@ -2,8 +2,7 @@ use std::collections::BTreeMap;
 
 use crate::common::{everything, raft, run};
 use lightcone_formats::lines::{write_json, write_text};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 use serde_json::Value;
 
 fn json(session: &dyn Session, until: Ns) -> Vec<Value> {

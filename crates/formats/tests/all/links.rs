@@ -2,8 +2,7 @@ use crate::common::{at, default, names, raft, run};
 use lightcone_formats::checksum::{Seal, SealVerdict};
 use lightcone_formats::link::{BadLink, Document, MAX_LINK, from_fragment, from_json, to_fragment, to_json};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 use serde_json::json;
 
 fn reopened(document: &Document) -> Document {

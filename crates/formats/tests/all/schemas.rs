@@ -42,7 +42,8 @@ fn without(value: &Value, pointer: &str) -> Value {
 #[test]
 fn real_scenarios_are_valid() {
     let validator = validator(Schema::Scenario);
-    let examples = lightcone_protocols::all().iter().flat_map(|entry| (entry.info.examples)()).map(|(_, it)| it);
+    let examples =
+        lightcone_protocols::all().iter().flat_map(|entry| (entry.info.examples)()).map(|(_, it)| it);
     for scenario in defaults().into_iter().chain(examples).chain([everything()]) {
         assert_valid(&validator, &serde_json::to_value(&scenario).expect("JSON"));
     }

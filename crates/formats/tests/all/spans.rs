@@ -2,10 +2,10 @@
 
 use lightcone_diagram::{Frame, Geometry, Layout, Shape, Space, View};
 use lightcone_formats::import::{self, Kind};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::{ENTRY, LoggedEvent, Recording, scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 #[test]
 fn what_lasted_is_an_operation_of_its_lane_and_travels_as_text() {
@@ -175,6 +175,9 @@ fn a_slice_is_part_of_the_one_around_it_and_of_the_one_that_waits_for_its_flow()
     run.run_until(until, u64::MAX);
     let [main, other] = [0, 1].map(NodeId::server);
     let frame = EventId { node: main, index: 1 };
-    assert_eq!(run.spans().parts(frame), [EventId { node: main, index: 2 }, EventId { node: other, index: 1 }]);
+    assert_eq!(
+        run.spans().parts(frame),
+        [EventId { node: main, index: 2 }, EventId { node: other, index: 1 }]
+    );
     assert_eq!(run.spans().span(EventId { node: main, index: 2 }).expect("a slice").attributes, "nodes=12");
 }

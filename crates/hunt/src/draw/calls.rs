@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_sim::call::Request;
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::scenario::{Scenario, fill_op};
+use lightcone_sim::protocol::call::Request;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::scenario::fill_op;
+use lightcone_sim::{NodeId, Scenario};
 
 use crate::deadline::is_read;
 use crate::dice::Dice;

@@ -4,14 +4,12 @@
 use std::collections::BTreeMap;
 
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::{Hazard, Hazards};
-use lightcone_sim::scenario::fill_op;
-use lightcone_sim::scenario::{Action, Entry, How, Latency, Scenario};
+use lightcone_sim::protocol::promise::{Hazard, Hazards};
+use lightcone_sim::scenario::{Entry, How, Latency, fill_op};
 use lightcone_sim::session::PendingItem;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::Mix;
 use super::messages::received;
@@ -295,7 +293,12 @@ impl<'a> Aim<'a> {
             // Pick uniformly among the field names.
             let mut facts = BTreeMap::new();
             for receipts in self.moments.receipts.values().cycle().take(3 * self.moments.receipts.len()) {
-                facts.extend(self.parent.session.simulation().facts(received(self.trace(), self.dice.pick(receipts)?.1)?));
+                facts.extend(
+                    self.parent
+                        .session
+                        .simulation()
+                        .facts(received(self.trace(), self.dice.pick(receipts)?.1)?),
+                );
             }
             let (&name, &truth) = facts.iter().nth(self.dice.place(facts.len()))?;
             let lie = self.dice.one_of([0, 0, 1, truth.saturating_sub(1), truth.saturating_add(1), truth]);

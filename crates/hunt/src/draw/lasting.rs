@@ -1,11 +1,9 @@
 //! Draws a fault that never ends, but leaves a quorum.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Guarantee;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Guarantee;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::dice::Dice;
 use crate::quorum;

@@ -1,9 +1,8 @@
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Hazard;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Hazard;
 use lightcone_sim::trace::{Cause, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::faults::{Aim, Kind};
 use crate::coverage::{self, Moment};

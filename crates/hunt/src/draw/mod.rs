@@ -8,9 +8,8 @@ mod scales;
 mod storm;
 mod system;
 
-use lightcone_sim::promise::Hazards;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Hazards;
+use lightcone_sim::{Ns, Scenario};
 
 pub(crate) use self::calls::{Calls, LARGEST_BURST};
 use self::faults::{Aim, Kind};

@@ -4,11 +4,10 @@
 //! Programs have thresholds, such as 20 retries or batches of 8. No single scale would exceed them all, so each run
 //! draws its own.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::{Hazard, Promises};
+use lightcone_sim::scenario::{Latency, LinkSpec, Timing};
 use lightcone_sim::validate::MAX_CLIENTS;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::calls::{Calls, LARGEST_BURST};
 use super::faults::{Aim, Kind};

@@ -1,9 +1,8 @@
 //! Generates a storm: several seconds of untargeted faults, back to back. Storms find bugs that targeted faults miss.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::Hazard;
-use lightcone_sim::scenario::{Action, Reorder, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Hazard;
+use lightcone_sim::scenario::{Reorder, Timing};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::Mix;
 use crate::dice::Dice;

@@ -1,10 +1,8 @@
 //! Generates a random system: its size, options, clients, network, clocks and mix of faults.
 
-use lightcone_sim::promise::{Guarantee, Hazard, Hazards, Promises};
-use lightcone_sim::scenario::{
-    ClockSpec, CutRule, Latency, Network, Reorder, Scenario, Timing, WeightedOp, Workload,
-};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::{Guarantee, Hazard, Hazards, Promises};
+use lightcone_sim::scenario::{ClockSpec, CutRule, Latency, Network, Reorder, Timing, WeightedOp, Workload};
+use lightcone_sim::{Ns, Scenario};
 use serde_json::Value;
 
 use super::{Mix, MomentKind};
@@ -101,8 +99,10 @@ fn draw_configuration(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promise
         return Some((scenario, hunt.promises.clone()));
     }
     check_given(&hunt.entry, &scenario).ok()?;
-    let promises =
-        (hunt.entry.start)(Scenario { script: Vec::new(), ..scenario.clone() }).ok()?.simulation().promises()?;
+    let promises = (hunt.entry.start)(Scenario { script: Vec::new(), ..scenario.clone() })
+        .ok()?
+        .simulation()
+        .promises()?;
     Some((scenario, promises))
 }
 

@@ -3,12 +3,12 @@
 //! Entries name messages, timers and events by number, and an edit renumbers all later ones. So the shrinker describes
 //! each target, such as "a Prepare to B", and looks for the nearest match in the edited run.
 
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario, Target};
-use lightcone_sim::session::{PendingItem, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Target;
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::trace::{Cause, EventKind};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use super::nodes;
 use crate::script;

@@ -3,10 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use lightcone_sim::ids::{EntryId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EntryId;
 use lightcone_sim::trace::{FateKind, Trace};
+use lightcone_sim::{Action, NodeId, Ns};
 
 use super::edit::Edit;
 use super::nodes::server_sets;

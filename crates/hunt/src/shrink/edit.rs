@@ -1,8 +1,8 @@
 //! The plain edits of a timed run, and the order in which the shrinker tries them.
 
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpSource};
-use lightcone_sim::scenario::{Action, CutRule, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EntryId, EventId, MsgId, OpSource};
+use lightcone_sim::scenario::{CutRule, Latency};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::size::{ORDINARY_LATENCY, has_chance};
 use super::timed::SLACK;

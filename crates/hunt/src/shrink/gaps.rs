@@ -2,8 +2,8 @@
 
 use std::cmp::Reverse;
 
-use lightcone_sim::scenario::{Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Ns, Scenario};
 
 use super::edit::Edit;
 use super::size::ORDINARY_LATENCY;

@@ -1,8 +1,7 @@
 //! Removes servers and clients from a scenario.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Action, NodeId, Scenario};
 
 /// The maximum number of sets that `server_sets` returns: enough for all pairs among seven servers.
 const MAX_SETS: usize = 21;

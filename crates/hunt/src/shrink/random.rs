@@ -1,8 +1,7 @@
 //! Draws edits that remove something, and change something else in the hope that the run still fails.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Network, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Network;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::gaps::shift;
 use super::size::has_chance;

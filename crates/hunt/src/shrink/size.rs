@@ -1,7 +1,7 @@
 //! Compares failing runs.
 
-use lightcone_sim::scenario::{Action, CutRule, Entry, Latency, LinkSpec, Network, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{CutRule, Entry, Latency, LinkSpec, Network, Timing};
+use lightcone_sim::{Action, Ns};
 
 use crate::script;
 use crate::trial::{Failure, Trial};

@@ -9,10 +9,8 @@ use std::cell::OnceCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::Guarantee;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Guarantee;
+use lightcone_sim::{NodeId, Ns, Scenario};
 
 use super::edit::{Edit, Pass};
 use super::size::Size;

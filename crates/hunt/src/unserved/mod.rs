@@ -8,15 +8,13 @@ mod wait;
 
 use std::cell::LazyCell;
 
-use lightcone_sim::call::CallStatus;
 use lightcone_sim::ids::{EventId, OpSource};
 use lightcone_sim::measured::Measured;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::stretch;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::call::CallStatus;
+use lightcone_sim::protocol::stretch;
+use lightcone_sim::session::Progress;
 use lightcone_sim::validate::MAX_UNTIL;
+use lightcone_sim::{Action, Ns, ProtocolEntry, Scenario, Session};
 
 use self::wait::Wait;
 

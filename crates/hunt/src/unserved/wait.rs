@@ -1,9 +1,7 @@
 //! The durations of a scenario that can be made longer.
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::stretch::STRETCH;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::stretch::STRETCH;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use serde_json::Value;
 
 #[derive(Clone, Debug, PartialEq)]

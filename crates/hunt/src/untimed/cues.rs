@@ -2,10 +2,9 @@
 
 use std::str::FromStr;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::validate::BadScenario;
+use lightcone_sim::{Action, NodeId, Ns};
 
 use super::director::Director;
 use super::schedule::{Schedule, TICK};

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::schedule::{Message, Name, Schedule, Step};
 use crate::coverage;

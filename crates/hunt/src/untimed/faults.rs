@@ -2,9 +2,7 @@
 //! delivery and timers, so the run continues by itself after its failure, or after an edit.
 
 use lightcone_sim::ids::{EventId, TimerId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 
 use super::schedule::TICK;
 use crate::script::Writer;

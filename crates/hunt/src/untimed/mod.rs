@@ -19,11 +19,10 @@ mod random;
 mod schedule;
 mod shrink;
 
-use lightcone_sim::promise::{Guarantee, Hazard, Hazards, Promise};
 use lightcone_sim::protocol::Status;
+use lightcone_sim::protocol::promise::{Guarantee, Hazard, Hazards, Promise};
 use lightcone_sim::scenario::Timing;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 pub use self::cues::Cue;
 use self::schedule::Schedule;

@@ -1,13 +1,10 @@
 //! Takes the steps of a run without time, and records them.
 
-use lightcone_sim::Steered;
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::protocol::Status;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 use lightcone_sim::validate::{MAX_ENTRIES, MAX_UNTIL};
+use lightcone_sim::{NodeId, Ns, Scenario, Session, Steered};
 
 /// The time between two steps. Without it, a checker could not tell which calls overlap.
 pub(super) const TICK: Ns = Ns::ms(5);

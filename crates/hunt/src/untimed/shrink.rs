@@ -1,8 +1,7 @@
 //! Shrinks a failing run without time, by removing steps: first many in a row, then single ones. Then it removes
 //! servers.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{NodeId, Scenario};
 
 use super::faults::as_faults;
 use super::schedule::{Schedule, Step, Steps};

@@ -3,10 +3,8 @@
 use std::collections::BTreeSet;
 
 use ecow::{EcoString, eco_format};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::scenario::Latency;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 use serde_json::Value as Json;
 
 use crate::declarations::{Declared, Purpose, Settings, time};

@@ -6,8 +6,9 @@
 use std::collections::BTreeMap;
 
 use ecow::{EcoString, EcoVec};
-use lightcone_sim::explored::Milestone;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::Milestone;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use crate::declarations::Purpose;

@@ -3,10 +3,9 @@
 //! A run records neither. So a [`Probe`] compares the variable after each event of a replay, and then after each
 //! assignment and call of the event that it has found.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::run::{Cursor, Run};
-use lightcone_sim::session::Session;
+use lightcone_sim::{Cursor, NodeId, Run, Session};
 
 use crate::js::{Heap, Value};
 use crate::protocol::{Own, State};

@@ -4,9 +4,7 @@ use std::fmt;
 
 use ecow::EcoString;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use crate::js::Value;
 use crate::protocol::{Msg, Op, Own};

@@ -1,9 +1,9 @@
 //! The things that a program declares at its top level: handlers, properties, pictures, and `protocol({…})`.
 
 use ecow::EcoString;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::Ns;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::scenario::spelling;
-use lightcone_sim::time::Ns;
 
 use crate::js::{Heap, Kind, Result, Value, refuse};
 

@@ -1,7 +1,7 @@
 //! Turns the value of a program's `drawing` into a picture of the whole system.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::{Form, Illustration, Kind, Replay, Ring, RingKey, Tone, Vertex};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::{Form, Illustration, Kind, Replay, Ring, RingKey, Tone, Vertex};
 
 use crate::declarations::Purpose;
 use crate::js::{Heap, Result, Value, refuse};

@@ -1,7 +1,8 @@
 //! A program's calls of `headline` and `toward`.
 
 use ecow::EcoString;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::Ctx;
+use lightcone_sim::protocol::Rank;
 
 use crate::js::{Heap, Result, Value, refuse, shorten};
 use crate::protocol::Own;

@@ -7,14 +7,15 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock};
 
 use ecow::EcoString;
-use lightcone_sim::call::{Answer, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::call::{Answer, CallStatus};
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Forgery, Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
 
@@ -225,20 +226,20 @@ impl Protocol for Own {
     type Op = Op;
     type Ret = Ret;
 
-    const NAME: &'static str = lightcone_sim::program::NAME;
+    const NAME: &'static str = lightcone_sim::protocol::program::NAME;
     const TITLE: &'static str = "Your own protocol";
     const SUMMARY: &'static str = "A protocol that you write in JavaScript, in the page or in a file.";
     const INFO: Info = Info {
         chapter: "Your own",
         params: &[
-        ("source", "the program"),
-        ("values", "the values of the program's parameters, by name"),
-        ("rules", "an exercise's program, whose settings and judges replace the program's own"),
-        ("exercise", "the exercise that the program is written for: its name, or a lecturer's texts"),
-        ("title", "the title that the program gives itself"),
-        ("usual", "the settings that the program had when the scenario last followed them"),
-        ("watch", "the program's own properties that are watched beside the rules: all, applied or none"),
-    ],
+            ("source", "the program"),
+            ("values", "the values of the program's parameters, by name"),
+            ("rules", "an exercise's program, whose settings and judges replace the program's own"),
+            ("exercise", "the exercise that the program is written for: its name, or a lecturer's texts"),
+            ("title", "the title that the program gives itself"),
+            ("usual", "the settings that the program had when the scenario last followed them"),
+            ("watch", "the program's own properties that are watched beside the rules: all, applied or none"),
+        ],
         scenario: Some(Self::scenario),
         examples: scenario::examples,
         fit: scenario::fit,

@@ -7,10 +7,9 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use ecow::EcoString;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use crate::js::{Heap, Program, Value};
 use crate::protocol::Own;

@@ -1,8 +1,8 @@
 //! Makes a scenario from a program, and keeps it in step with the program's `protocol({…})`.
 
-use lightcone_sim::program::{self, NAME, RULES, SOURCE, USUAL, VALUES};
-use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::program::{self, NAME, RULES, SOURCE, USUAL, VALUES};
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Ns, Scenario};
 use serde_json::{Map, Value as Json, json};
 
 use crate::declarations::Settings;

@@ -1,13 +1,14 @@
 //! Lets the explorer search all schedules of a program.
 
 use ecow::EcoString;
-use lightcone_explore::{AnyModel, Narrowed, Runs};
 use lightcone_building_blocks::model::{Model, ScenarioSearch, Searched};
-use lightcone_sim::explored::{Broken, Contents, Explored, LINEARIZABLE, Milestone, Object, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::{registry, validate};
+use lightcone_explore::{AnyModel, Narrowed, Runs};
+use lightcone_sim::exploration::explored::{
+    Broken, Contents, Explored, LINEARIZABLE, Milestone, Object, World,
+};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::protocol::start_session;
+use lightcone_sim::{NodeId, Scenario, validate};
 
 use crate::applied::SAME_ENTRIES;
 use crate::client::Ret;
@@ -73,7 +74,7 @@ impl Searched for Own {
         of_runs: Some(ScenarioSearch {
             calls: 1,
             make: |scenario| {
-                let runs = Runs::of::<Own>(registry::start::<Own>);
+                let runs = Runs::of::<Own>(start_session::<Own>);
                 let own: Own = validate::protocol(scenario)?;
                 let watches_applied = own.watches_applied();
 

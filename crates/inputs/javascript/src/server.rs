@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Status, Weight};
+use lightcone_sim::protocol::{Status, Weight};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use crate::api::{Api, Declarations, Effects, call_object, node_name, word};
 use crate::declarations::{Declared, Purpose, Settings};

@@ -3,8 +3,8 @@
 
 use std::fmt::Write;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Form, Item, Picture, Standing};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::pictures::{Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{Field, LogItem, MsgView, View, call_words};
 
 use crate::api::Effects;

@@ -3,7 +3,7 @@
 //! These functions run in the memory of `Script::sample`, which is server A after its first start. They can read a
 //! top-level variable only if it is never assigned, is not a result of `durable`, and is equal at all running servers.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use crate::api::node_name;
 use crate::js::{Graph, Heap, Machine, Problem, Result, Value, refuse, refuse_in};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::explored::Milestone;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::exploration::explored::Milestone;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen, Violation};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use crate::api::{call_object, node_name, word};
 use crate::applied::{SAME_ENTRIES, SameEntries};

@@ -1,6 +1,6 @@
 //! Decides whether the result of a sketch's call, such as `failed`, is a stored value or the call's status.
 
-use lightcone_sim::call::Request;
+use lightcone_sim::protocol::call::Request;
 
 use crate::model::{Item, Sketch};
 

@@ -21,18 +21,14 @@ mod session;
 mod timeline;
 mod write;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::recorded::SKETCH;
 use lightcone_sim::protocol::Info;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::recorded::SKETCH;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario};
 
 pub use self::edit::{EditedText, Tool, add_node, draw, set_clocks};
 pub use self::foreign::{choose_diagram, diagrams};
 pub use self::model::{Diagram, Item, Point, Remark, Sketch, Time};
 pub use self::public::public_text;
-
 
 /// The version of the text format. A text with a later one is refused.
 pub const VERSION: u32 = 1;
@@ -49,11 +45,16 @@ const UNCHANGEABLE: &str = "this is a sketch: change its text";
 /// The registry entry that runs sketches. Not included in the protocol list.
 pub const ENTRY: ProtocolEntry = ProtocolEntry {
     summary: "A space-time diagram that you type or draw",
-    info: Info { chapter: "", params: &[
-        ("text", "the sketch, or a sequence diagram of Mermaid or PlantUML"),
-        ("title", "its title, from the text"),
-        ("clocks", "the clocks that it shows, from the text"),
-    ], fit, ..Info::NONE },
+    info: Info {
+        chapter: "",
+        params: &[
+            ("text", "the sketch, or a sequence diagram of Mermaid or PlantUML"),
+            ("title", "its title, from the text"),
+            ("clocks", "the clocks that it shows, from the text"),
+        ],
+        fit,
+        ..Info::NONE
+    },
     is_loaded: true,
     scenario: |_| scenario(BLANK),
     start: |scenario| Ok(Box::new(session::Playback::start(scenario)?)),

@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::session::Annotation;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use crate::timeline::Timeline;
 use crate::{foreign, parse};

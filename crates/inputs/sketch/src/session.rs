@@ -4,19 +4,19 @@ use std::any::Any;
 use std::collections::BTreeMap;
 use std::hash::Hash;
 
-use lightcone_sim::call::{Request, TypedCall};
 use lightcone_sim::hash::PortableHasher;
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, OpId, OpSource};
 use lightcone_sim::order::Key;
+use lightcone_sim::protocol::call::{Request, TypedCall};
 use lightcone_sim::protocol::{LogView, MsgView, View};
 use lightcone_sim::recorded::TraceBuilder;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::session::{
-    SketchMarks, Annotation, Condition, CutLine, EventExplanation, NodeView, Pending, PendingItem, Progress, Session,
+    Annotation, Condition, CutLine, EventExplanation, NodeView, Pending, PendingItem, Progress, SketchMarks,
 };
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, Fate, FateKind, Trace};
 use lightcone_sim::validate::BadScenario;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::calls;
 use crate::model::{Item, Point, Sketch, Time};

@@ -1,6 +1,6 @@
 //! Formats a sketch as text, with every time stated explicitly.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::session::Annotation;
 
 use crate::VERSION;

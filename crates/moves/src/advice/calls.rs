@@ -1,6 +1,6 @@
 //! Guesses the call in a free sentence, from the protocol's examples.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::sentence::Sentence;
 use crate::play::Player;

@@ -1,8 +1,6 @@
 //! The nearest first line that starts a run.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{NodeId, ProtocolEntry, Scenario};
 
 use crate::model::letters;
 use crate::setup;

@@ -1,6 +1,6 @@
 //! Rejects a guess that applies, but says something else than the typed sentence.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::sentence::{Sentence, Token};
 use crate::model::Deed;

@@ -1,8 +1,7 @@
 //! Guesses which messages a free sentence is about.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{Action, NodeId, Session};
 
 use super::sentence::{Sentence, Token};
 use crate::model::{Deed, Messages, Move, letters, receiver};

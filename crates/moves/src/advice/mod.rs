@@ -14,9 +14,8 @@ mod warnings;
 
 use std::cell::Cell;
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::Remark;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 pub use self::offers::offers;
 use crate::play::Player;

@@ -2,11 +2,9 @@
 
 use std::cell::Cell;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Condition;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{NodeId, ProtocolEntry, Scenario};
 
 use super::{Checked, MAX_TRIAL_EVENTS, Trials, head, mend, messages};
 use crate::model::{Deed, Fate, Messages, Move, Start, Treatment};
@@ -134,7 +132,7 @@ fn moves(player: &Player<'_>, typed: &str) -> Vec<String> {
         let start = Start::After(Messages::only(session, id, &player.recent), Fate::Arrives);
         let crash = |node| Move {
             start: start.clone(),
-            ..Move::of(Deed::Fault(lightcone_sim::scenario::Action::Crash { node }))
+            ..Move::of(Deed::Fault(lightcone_sim::Action::Crash { node }))
         };
         Some([receiver, id.node].map(|node| language.line(&crash(node))))
     });

@@ -1,9 +1,9 @@
 //! Takes a free sentence apart into its nodes, durations and other words, with the help of the run.
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::Condition;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use crate::play::Player;
 use crate::text::{duration, is_one_of, kind_of, plain, stem};

@@ -1,12 +1,11 @@
 //! Warns of lines, clauses and variants that have no effect, or another effect than they seem to have.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::{self, VARIANT};
-use lightcone_sim::scenario::{Action, How, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::How;
 use lightcone_sim::trace::CutSpan;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::model::{Deed, Fate, Move, Treatment, receiver};
 use crate::play::{Made, Player};
@@ -117,19 +116,21 @@ fn of_deed(player: &Player<'_>, made: &Made) -> Option<String> {
                 return Some(format!("this changes nothing: {name}'s clock is so already"));
             }
             let steps = steps_since(session, node, start);
-            (drift_ppm.is_none() && !steps.is_empty() && steps.iter().all(|&id| !session.simulation().reads_clock(id)))
-                .then(|| {
-                    format!("this changes nothing: {name} does not read its wall clock in the moves below")
-                })
+            (drift_ppm.is_none()
+                && !steps.is_empty()
+                && steps.iter().all(|&id| !session.simulation().reads_clock(id)))
+            .then(|| format!("this changes nothing: {name} does not read its wall clock in the moves below"))
         }
         Deed::Fault(Action::Byzantine { node, how: How::Equivocate | How::Lie, .. }) => {
             let sent = || trace.messages().filter(|(id, it)| id.node == node && it.sent >= start.instant());
-            (sent().next().is_some() && sent().all(|(id, _)| !session.simulation().is_forged(id))).then(|| {
-                format!(
-                    "this changes nothing: no message of {} has such a number to lie about",
-                    language.name(node)
-                )
-            })
+            (sent().next().is_some() && sent().all(|(id, _)| !session.simulation().is_forged(id))).then(
+                || {
+                    format!(
+                        "this changes nothing: no message of {} has such a number to lie about",
+                        language.name(node)
+                    )
+                },
+            )
         }
         Deed::Fault(_) => {
             let entry = made.record.entries.first()?;

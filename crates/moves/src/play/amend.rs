@@ -1,9 +1,9 @@
 //! Lines that change another move, such as `A's message to B is lost`. Each becomes a clause of the move that sends its
 //! messages, and the record shows it there.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::Action;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::session::Condition;
+use lightcone_sim::{Action, NodeId};
 
 use super::deeds::NO_DURATION;
 use super::{Made, Player, Stuck, late_messages};

@@ -1,14 +1,14 @@
 //! Finds the script entries that begin a move, or says why the move does not apply.
 
 use lightcone_sim::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
-use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::{Action, Target};
-use lightcone_sim::session::{Condition, PendingItem, Session};
+use lightcone_sim::scenario::Target;
+use lightcone_sim::session::{Condition, PendingItem};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::{MAX_CLIENTS, MAX_OFFSET};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use super::{Player, later};
 use crate::model::{Deed, Fate, Messages, Move, letters};
@@ -285,7 +285,8 @@ pub(super) fn is_time_out(session: &dyn Session, id: TimerId) -> bool {
                     && call.returned.is_none_or(|end| end > index)
             })
     };
-    session.simulation().awaited(id).is_some() || trace.timer(id).is_some_and(|timer| is_set_with_request(timer.event))
+    session.simulation().awaited(id).is_some()
+        || trace.timer(id).is_some_and(|timer| is_set_with_request(timer.event))
 }
 
 /// Soonest first.

@@ -2,11 +2,10 @@
 
 use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::trace::{Cause, EventRecord, Instant, MessageRecord};
 use lightcone_sim::validate::MAX_UNTIL;
+use lightcone_sim::{Action, Ns, Session};
 
 use super::deeds::is_time_out;
 use super::{Made, Player, too_long};
@@ -235,7 +234,8 @@ impl Player<'_> {
     }
 
     fn forgery(&self, message: MsgId, field: String, value: i64) -> Result<Action, String> {
-        let numbers: Vec<&str> = self.session().simulation().facts(message).into_iter().map(|(name, _)| name).collect();
+        let numbers: Vec<&str> =
+            self.session().simulation().facts(message).into_iter().map(|(name, _)| name).collect();
         match numbers.iter().find(|name| name.eq_ignore_ascii_case(&field)) {
             Some(&name) => Ok(Action::Rewrite { message, field: name.to_owned(), value }),
             None if numbers.is_empty() => Err("that message has no number that could be forged".to_owned()),

@@ -22,16 +22,13 @@ mod start;
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::Growing;
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpSource};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, OpSource};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::scenario::moves::{MAX_MOVES, PlayedMove};
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 use lightcone_sim::validate::{MAX_ENTRIES, MAX_UNTIL};
+use lightcone_sim::{Action, Growing, NodeId, Ns, ProtocolEntry, Scenario, Session};
 
 pub(crate) use self::deeds::{late_messages, timer_deed, timer_words, timers};
 use self::flights::{Flight, MAX_ROUNDS};
@@ -192,7 +189,12 @@ impl<'a> Player<'a> {
 
     /// The compiled scenario, which ends with the last move.
     pub fn scenario(&self) -> Scenario {
-        Scenario { until: self.now.at, moves: Some(self.records()), remarks: self.remarks(), ..self.session().scenario().clone() }
+        Scenario {
+            until: self.now.at,
+            moves: Some(self.records()),
+            remarks: self.remarks(),
+            ..self.session().scenario().clone()
+        }
     }
 
     fn records(&self) -> Vec<PlayedMove> {

@@ -1,8 +1,8 @@
 //! Finds out how long "time passes" takes, by letting it pass in a trial run.
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
 
 use super::{Player, later};
 use crate::model::{Deed, Move};
@@ -35,7 +35,8 @@ impl Player<'_> {
             let story = Story::of(session.trace());
             let outcome = story.main_beats().into_iter().find(|&beat| beat > now);
             // Retries go on for ever, so stop at an event without an outcome only if some node's state changes.
-            let state = |node, at| (session.simulation().pictures(node, at), session.log(node, at, 0, MAX_ENTRIES));
+            let state =
+                |node, at| (session.simulation().pictures(node, at), session.log(node, at, 0, MAX_ENTRIES));
             let has_changed =
                 || session.trace().nodes().iter().any(|node| state(node, now) != state(node, trial.now));
             let news = outcome.or_else(|| story.step(session, now).filter(|_| has_changed()));

@@ -1,9 +1,8 @@
 //! Gives a demo's notes and questions their moves and moments.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::Remark;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 
 use super::Player;
 

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::postpone::{ScriptChange, postpone};
-use lightcone_sim::session::{PendingItem, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::trace::{FateKind, Instant};
+use lightcone_sim::{Ns, Session};
 
 use super::{Made, Player, later};
 use crate::model::{Deed, Fate, Messages, Move, Start, receiver};

@@ -1,8 +1,7 @@
 //! Separates a solver's moves from the given ones.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use super::Fault;
 use crate::model::{Deed, Start};

@@ -1,6 +1,6 @@
 //! The kinds of fault that a puzzle can allow. Calls, waits, and the ends of faults are always allowed.
 
-use lightcone_sim::scenario::Action;
+use lightcone_sim::Action;
 
 use crate::model::{Deed, Fate, Move, Treatment};
 use crate::text::quoted;

@@ -8,9 +8,8 @@ mod attempt;
 mod fault;
 mod lines;
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::PuzzleText;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 pub use self::attempt::OwnMove;
 pub use self::fault::Fault;
@@ -51,7 +50,11 @@ impl Puzzle {
 
     /// Replaces the puzzle that a run carries by the students' copy. Removes a text that is no puzzle.
     pub fn conceal_solution(scenario: &mut Scenario) {
-        scenario.puzzle = Puzzle::of(scenario).map(|puzzle| PuzzleText { text: puzzle.for_students(), par: puzzle.par, given_away: puzzle.is_given_away });
+        scenario.puzzle = Puzzle::of(scenario).map(|puzzle| PuzzleText {
+            text: puzzle.for_students(),
+            par: puzzle.par,
+            given_away: puzzle.is_given_away,
+        });
     }
 
     /// A sentence that lists the allowed faults.

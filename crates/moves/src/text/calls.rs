@@ -1,7 +1,6 @@
 //! Reads calls, in the protocol's syntax (`put x 1`) or in its words (`write x=1`).
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::{NodeId, ProtocolEntry};
 
 use super::words::stem;
 use super::{Language, plain, quoted};
@@ -166,7 +165,8 @@ impl Language<'_> {
     /// The first words of the protocol's calls, written and spoken.
     pub fn verbs(self) -> Vec<&'static str> {
         let spoken = self.entry.spoken_verbs();
-        let calls = self.entry.info.ops.iter().copied().chain(spoken).chain(COMMON_VERBS.map(|(verb, _)| verb));
+        let calls =
+            self.entry.info.ops.iter().copied().chain(spoken).chain(COMMON_VERBS.map(|(verb, _)| verb));
         calls.filter_map(|call| call.split(' ').next()).collect()
     }
 

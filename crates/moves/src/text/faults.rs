@@ -1,7 +1,7 @@
 //! The wordings of faults, for reading and for writing.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Entry};
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, NodeId};
 use serde_json::Value;
 
 use super::Language;

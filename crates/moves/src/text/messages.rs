@@ -1,8 +1,7 @@
 //! Descriptions of messages, such as `B's 2nd yes to A`, and of what happens to them.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use super::Language;
 use super::patterns::tokens;

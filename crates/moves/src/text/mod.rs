@@ -9,12 +9,10 @@ mod remarks;
 mod words;
 mod write;
 
-use lightcone_sim::recorded;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::demo::{Remark, RemarkKind};
 use lightcone_sim::scenario::moves::{MAX_MOVES, PlayedMove};
-use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::validate::MAX_TEXT;
+use lightcone_sim::{Action, ProtocolEntry, Scenario, recorded};
 
 pub(crate) use self::calls::{is_open_ended, takes_any_text};
 pub(crate) use self::messages::kind_of;

@@ -3,9 +3,8 @@
 //! Any form of a wording's words matches, and small words such as "is" or "the" do not count. A slot's name says what it
 //! holds. For a fault it is the name of a field of the script entry.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Latency;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 use serde_json::{Map, Value};
 
 use super::Language;

@@ -1,8 +1,7 @@
 //! Parses a line as moves. A function returns `None` if the words do not have its form, so that the caller can try
 //! another form.
 
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 
 use super::patterns::{nodes_in, tokens};
 use super::words::duration;

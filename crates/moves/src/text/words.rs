@@ -1,7 +1,6 @@
 //! Words and their forms, the names of nodes, and durations.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Language, quoted};
 

@@ -1,6 +1,6 @@
 //! Writes a move as a line of the text, and as the title of its column.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use super::patterns::Slots;
 use super::read::{CRASH_AFTER_ONE_EFFECT, CRASH_IN_STEP, SUPPRESSION};

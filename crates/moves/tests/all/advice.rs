@@ -2,9 +2,8 @@
 
 use lightcone_moves::{BadMoves, Checked, Demo, Gesture, offers};
 use lightcone_protocols::{all, find};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::{Action, NodeId, Scenario};
 
 use crate::{read, run, write};
 

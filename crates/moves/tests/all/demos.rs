@@ -3,8 +3,7 @@
 use lightcone_moves::{read_over, replay, with_random_delays};
 use lightcone_protocols::find;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::validate;
+use lightcone_sim::{Scenario, validate};
 use lightcone_test_data::input_text;
 
 use crate::{read, run, titles, write};

@@ -12,9 +12,8 @@ mod text;
 
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
+use lightcone_sim::{Scenario, Session};
 
 #[track_caller]
 fn read(text: &str) -> Scenario {

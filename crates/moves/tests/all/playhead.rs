@@ -2,13 +2,11 @@
 
 use lightcone_moves::{Demo, Gesture, read_over};
 use lightcone_protocols::{all, find};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, How, Scenario, offers};
-use lightcone_sim::session::{Condition, PendingItem, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{How, offers};
+use lightcone_sim::session::{Condition, PendingItem};
 use lightcone_sim::trace::{Cause, EventKind};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
@@ -110,8 +108,9 @@ fn interrupt(
 #[test]
 fn sweep_in_every_protocol_a_move_after_a_random_message_is_the_next_thing_to_happen() {
     let mut faults = Vec::new();
-    for entry in
-        all().iter().filter(|it| (it.start)((it.scenario)(None)).is_ok_and(|run| run.simulation().blueprint().is_some()))
+    for entry in all()
+        .iter()
+        .filter(|it| (it.start)((it.scenario)(None)).is_ok_and(|run| run.simulation().blueprint().is_some()))
     {
         let mut made = 0;
         for seed in 1..=4 {

@@ -2,11 +2,9 @@
 
 use lightcone_moves::{Demo, Fate, Gesture, under_way};
 use lightcone_protocols::all;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::session::PendingItem;
+use lightcone_sim::{Action, NodeId, ProtocolEntry, Scenario, Session};
 use lightcone_test_data::sample;
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::SplitMix64;

@@ -3,8 +3,7 @@
 use lightcone_moves::{Demo, Gesture, check, replay};
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 
 use crate::{read, run, write};
 

@@ -2,9 +2,8 @@
 
 use lightcone_moves::is_moves;
 use lightcone_protocols::all;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, ClockSpec};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::ClockSpec;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_test_data::input_text;
 
 use crate::{read, write};

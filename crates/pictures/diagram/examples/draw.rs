@@ -10,8 +10,7 @@ use std::error::Error;
 
 use lightcone_diagram::{Flow, Frame, Layout, Selected, Space, Theme, View, svg};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let args: Vec<String> = std::env::args().skip(1).collect();

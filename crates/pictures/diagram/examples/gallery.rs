@@ -7,8 +7,8 @@ use std::path::Path;
 use std::{env, fs};
 
 use lightcone_diagram::{AUTO_STATE, Frame, Layout, Space, Telling, Theme, View, svg, svg_between};
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 
 const PROTOCOLS: [&str; 3] = ["raft", "paxos", "2pc"];

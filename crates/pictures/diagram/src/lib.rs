@@ -8,7 +8,7 @@
 //! ```
 //! use lightcone_diagram::{Frame, Layout, Space, Theme, View, svg};
 //! use lightcone_sim::order::Key;
-//! use lightcone_sim::time::Ns;
+//! use lightcone_sim::Ns;
 //!
 //! let raft = lightcone_protocols::find("raft").unwrap();
 //! let mut session = (raft.start)((raft.scenario)(None)).unwrap();

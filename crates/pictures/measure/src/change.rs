@@ -1,10 +1,9 @@
 //! Applies JSON overrides to a scenario. Used by chart lines and sweeps, and by lab scenarios and controls.
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::located;
 use lightcone_sim::scenario::shorthand::times_to_ns;
 use lightcone_sim::validate::from_value;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde_json::{Map, Value};
 
 use crate::query::listed;

@@ -1,7 +1,7 @@
 //! The specification of a chart: its quantities, axes and variants.
 
 use lightcone_diagram::chart::Axis;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

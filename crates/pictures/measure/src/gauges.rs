@@ -1,9 +1,7 @@
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::numbers::{Gauge, Reading};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::{Gauge, Reading};
+use lightcone_sim::{NodeId, Ns, Scenario};
 
 use crate::histogram::Histogram;
 use crate::meters::Sums;

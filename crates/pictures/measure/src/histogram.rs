@@ -1,7 +1,7 @@
 //! A histogram of durations, accurate to 1 %, that keeps an example request per bucket.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::OpId;
-use lightcone_sim::time::Ns;
 
 /// Each power of two has 2⁷ buckets, so a bucket is at most 0.8 % wide.
 const SUB_BUCKET_BITS: u32 = 7;

@@ -1,8 +1,7 @@
 //! Computes a chart in slices, so that a page stays responsive and points appear as they come.
 
 use lightcone_diagram::chart::Plot;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use crate::chart::Chart;
 use crate::plan::Plan;

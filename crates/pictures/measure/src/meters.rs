@@ -1,7 +1,7 @@
 //! Accumulates node gauges after every step. Levels are weighted by time, which avoids sampling artefacts.
 
-use lightcone_sim::numbers::{Gauge, Reading};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
+use lightcone_sim::protocol::numbers::{Gauge, Reading};
 
 /// A gauge's two accumulators. For a `Reading::Level`, the first is its integral over nanoseconds. For a `Total`, the
 /// first is its increase. For a `Share`, they are the increases of the numerator and of the denominator. An unused one

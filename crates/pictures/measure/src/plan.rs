@@ -1,7 +1,6 @@
 use lightcone_diagram::chart::{Plot, number};
 use lightcone_sim::measured::Measured;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use crate::change::{changed, fitted, protocol, set};
 use crate::chart::{Chart, Kind, Variant};

@@ -1,16 +1,15 @@
 //! Turns the readings of a chart's runs into a plot.
 
 use lightcone_diagram::chart::{Axis, Cause, Line, Panel, Plot, Point, Span, Style};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{NodeId, Ns, Scenario};
 
 use crate::chart::Kind;
 use crate::histogram::{Example, Histogram, ms};
 use crate::plan::{Case, Plan};
 use crate::query::{Quantity, name_of};
 use crate::recorder::{Readings, Sample, Series};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 const TARGET_BIN_COUNT: f64 = 40.0;
 /// A line with fewer time windows than this is drawn as a step chart.

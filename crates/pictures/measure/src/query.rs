@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Scenario, spelling};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::spelling;
+use lightcone_sim::{NodeId, Ns, Scenario};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;

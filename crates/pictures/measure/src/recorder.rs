@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{CallResult, Gauge, Served};
+use lightcone_sim::protocol::numbers::{CallResult, Gauge, Served};
 use lightcone_sim::session::Progress;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Nodes, Ns};
 
 use crate::gauges::Gauges;
 use crate::histogram::{Example, Histogram};

@@ -3,14 +3,12 @@
 //! The run is computed without a trace. Only the spans around the request are kept, and they become a recording.
 
 use lightcone_diagram::chart::Cause;
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{CallResult, Served};
-use lightcone_sim::pauses;
+use lightcone_sim::protocol::numbers::{CallResult, Served};
 use lightcone_sim::recorded::{self, Detail, LoggedEvent, Recording};
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario, pauses};
 
 const MAX_OTHER_CALLS: usize = 300;
 

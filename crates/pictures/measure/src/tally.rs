@@ -2,11 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::measured::Measured;
-use lightcone_sim::numbers::CallResult;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::CallResult;
+use lightcone_sim::{NodeId, Nodes, Ns, Scenario};
 
 use crate::histogram::{Example, Histogram, ms};
 use crate::query::{By, Part, Quantity, Query, is_called, name_of, tier_of, tiers};

@@ -1,7 +1,6 @@
 //! Warns if a sweep changes which servers the faults hit. Faults refer to node ids, which shift when a tier grows.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{NodeId, Scenario};
 use serde_json::{Value, json};
 
 use crate::query::{name_of, tier_of};

@@ -1,7 +1,6 @@
 //! The time windows over which measurements are aggregated.
 
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 
 use crate::query::Keys;
 

@@ -1,11 +1,9 @@
 //! "Who can be elected?": searches the elections that one Raft server can call from a scenario's first state.
 
-use lightcone_explore::{AnyModel, Budgets, Limits, Narrowed, Network, ROLE, Runs, Shown, Strategy, Watched};
 use crate::consensus::raft::{Msg, Raft, Timer};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::{self, TRANSPORT};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::validate;
+use lightcone_explore::{AnyModel, Budgets, Limits, Narrowed, Network, ROLE, Runs, Shown, Strategy, Watched};
+use lightcone_sim::protocol::{TRANSPORT, start_session};
+use lightcone_sim::{NodeId, Scenario, validate};
 
 use crate::exploration::from_run::setup;
 use crate::exploration::{Query, RunQuestion};
@@ -46,7 +44,7 @@ pub fn ask_election(scenario: &Scenario, candidate: NodeId, limits: Limits) -> R
     }
     let scenario = Scenario { script: Vec::new(), ..scenario.clone() };
     let raft: Raft = validate::protocol(&scenario).map_err(|error| error.0)?;
-    let runs = Runs::of::<Raft>(registry::start::<Raft>);
+    let runs = Runs::of::<Raft>(start_session::<Raft>);
     let mut model = AnyModel::new(raft, scenario.node_set(), Some(ONLY_VOTES), runs);
     model.single_out(candidate);
     setup(&scenario, &election_question(limits), &[], &[]).query(model, None, Some(ONLY_VOTES.words))

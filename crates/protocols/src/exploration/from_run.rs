@@ -1,16 +1,13 @@
 //! Builds a search from a scenario, starting at boot or at a point in its run.
 
-use lightcone_explore::{AnyStart, Budgets, Limits, Network, Strategy, Watched};
 use lightcone_building_blocks::model::{ScenarioSearch, Setup};
+use lightcone_explore::{AnyStart, Budgets, Limits, Network, Strategy, Watched};
 use lightcone_sim::chance::Chance;
-use lightcone_sim::explored::LINEARIZABLE;
-use lightcone_sim::given::Given;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::program;
-use lightcone_sim::registry::TRANSPORT;
+use lightcone_sim::exploration::explored::LINEARIZABLE;
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::protocol::{TRANSPORT, program};
 use lightcone_sim::scenario::fill_op;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::exploration::{Model, Query, Question, Setting, Settings, all};
 

@@ -1,9 +1,8 @@
 //! Prepared states to start from: figures of the Raft paper, and common exam questions.
 
-use lightcone_sim::given::Given;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 /// An initial state of the servers, with a question for the reader about it.
 #[derive(Debug, PartialEq, Eq)]

@@ -1,12 +1,11 @@
 //! Tests that an edited run differs from the original only within the edit's light cone.
 
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::compare::Divergence;
-use lightcone_sim::cone::Cone;
-use lightcone_sim::landmarks::Landmark;
+use lightcone_sim::causality::cone::Cone;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::trace::compare::Divergence;
+use lightcone_sim::trace::landmarks::Landmark;
+use lightcone_sim::{Action, Ns};
 use lightcone_story::*;
 
 #[test]

@@ -1,9 +1,9 @@
 //! The units, buttons and timers' keys that protocols declare.
 
 use lightcone_protocols::{all, find};
-use lightcone_sim::call::CallStatus;
-use lightcone_sim::session::Session;
-use lightcone_sim::stretch;
+use lightcone_sim::Session;
+use lightcone_sim::protocol::call::CallStatus;
+use lightcone_sim::protocol::stretch;
 
 fn usual_run(protocol: &str) -> Box<dyn Session> {
     let entry = find(protocol).unwrap();

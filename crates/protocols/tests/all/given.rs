@@ -1,10 +1,8 @@
 //! Runs that start from a given state.
 
 use lightcone_protocols::find;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::hunted::{failure, hunt_of, keeps_its_promises};
 use lightcone_story::{A, B, C, Played, open_with, with, with_script};
 use serde_json::{Value, json};

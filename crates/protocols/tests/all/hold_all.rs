@@ -2,9 +2,8 @@
 
 use lightcone_protocols::avoiding_consensus::gossip::Gossip;
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);

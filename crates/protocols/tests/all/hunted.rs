@@ -3,7 +3,7 @@
 
 use lightcone_hunt::{Hunt, Strategy};
 use lightcone_protocols::{all, find};
-use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
+use lightcone_sim::protocol::promise::Guarantee::{self, Invariant, Model};
 use lightcone_story::hunted::{breaking, hunt_of, keeps_its_promises};
 use lightcone_story::{seeds, with};
 use lightcone_test_data::sample;

@@ -1,10 +1,8 @@
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::trace::landmarks::Landmark;
 use lightcone_sim::trace::{EventKind, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 fn two_leaders() -> (Played, NodeId) {

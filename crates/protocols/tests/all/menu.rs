@@ -1,10 +1,8 @@
 //! The protocols as the page's menu opens them.
 
 use lightcone_protocols::find;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::rules::Card;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::{A, C, Played, cards, open_with, with};
 

@@ -1,18 +1,16 @@
 //! Tests that a client reaches the majority whichever minority is cut off, and that a hunt catches a client that fails
 //! to.
 
-use lightcone_consensus::raft::{self, Raft};
-use lightcone_hunt::count_faults;
 use lightcone_building_blocks::client::{Call, Calls, Rotation};
 use lightcone_building_blocks::hunted::STORE;
 use lightcone_building_blocks::replicated::{Op, Ret};
+use lightcone_consensus::raft::{self, Raft};
+use lightcone_hunt::count_faults;
 use lightcone_protocols::find;
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::promise::{Guarantee, Hazards, Promises};
-use lightcone_sim::protocol::{Parts, Pictures, Ctx, Effect, Event, Protocol, Status};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::{Guarantee, Hazards, Promises};
+use lightcone_sim::protocol::{Effect, Parts, Pictures, Status};
+use lightcone_sim::scenario::{WeightedOp, Workload};
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, ProtocolEntry, Scenario};
 use lightcone_story::hunted::{failure, hunt_of};
 use lightcone_story::{open_with, with};
 use lightcone_test_data::sample;

@@ -1,12 +1,9 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::consensus::bully::Bully;
-use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::protocol::{Ctx, Event, Protocol};
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Run, Scenario};
 use lightcone_story::*;
 
 /// A protocol that only ticks a timer, as a host for the `Talks` monitor.

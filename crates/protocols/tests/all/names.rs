@@ -1,12 +1,11 @@
 use std::fs;
 use std::path::Path;
 
-use lightcone_sim::protocol::default_scenario;
 use lightcone_protocols::all;
 use lightcone_protocols::nodes::stream::Stream;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Ns, Scenario};
 use lightcone_story::*;
 
 #[test]
@@ -95,7 +94,7 @@ fn a_layer_of_connections_has_no_parameter_that_the_protocol_has_too() {
     for entry in all() {
         let Some(connected) = entry.connected else { continue };
         let names = |params: serde_json::Value| params.as_object().map_or(0, serde_json::Map::len);
-        let usual = |entry: &lightcone_sim::registry::ProtocolEntry| names((entry.default_params)());
+        let usual = |entry: &lightcone_sim::ProtocolEntry| names((entry.default_params)());
         assert_eq!(usual(connected()), usual(entry) + 6, "{}", entry.name);
         assert_eq!(connected().info.params.len(), entry.info.params.len() + 6, "{}", entry.name);
         found += 1;

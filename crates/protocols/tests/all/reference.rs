@@ -2,11 +2,10 @@
 
 use lightcone_protocols::find;
 use lightcone_protocols::reference::CHAPTER;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::protocol::pictures::Form;
+use lightcone_sim::session::PendingItem;
+use lightcone_sim::{NodeId, Scenario, Session};
 
 fn play(scenario: Scenario) -> Box<dyn Session> {
     let until = scenario.until;
@@ -53,8 +52,7 @@ fn when_all_is_decided_nothing_happens_any_more() {
     for name in ["tcommit", "two_phase", "paxos_commit", "paxos_tla", "chang_roberts", "echo"] {
         for seed in 1..=40 {
             let entry = find(name).expect("it is registered");
-            let run =
-                play(Scenario { seed, until: lightcone_sim::time::Ns::s(10), ..(entry.scenario)(None) });
+            let run = play(Scenario { seed, until: lightcone_sim::Ns::s(10), ..(entry.scenario)(None) });
             let pending = run.pending(Key::end_of(run.scenario().until));
             assert!(pending.is_empty(), "{name}, seed {seed}: {pending:?}");
             assert!(run.trace().order().len() < 200, "{name}, seed {seed}");
@@ -131,7 +129,13 @@ fn the_echo_tree_is_drawn_as_parents_and_children() {
     let run = opened("echo");
     let end = Key::end_of(run.scenario().until);
     let drawn = |node: NodeId, name: &str| -> Vec<String> {
-        match run.simulation().pictures(node, end).into_iter().find(|picture| picture.name == name).map(|it| it.form) {
+        match run
+            .simulation()
+            .pictures(node, end)
+            .into_iter()
+            .find(|picture| picture.name == name)
+            .map(|it| it.form)
+        {
             Some(Form::Set(items)) => items.into_iter().map(|item| item.text).collect(),
             _ => Vec::new(),
         }

@@ -1,12 +1,10 @@
 //! Pseudocode agrees with its handlers, and a timeout leads to its fault.
 
 use lightcone_protocols::find;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::rules::Card;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
-use lightcone_sim::why;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, why};
 use lightcone_story::cards::{self, lines};
 use lightcone_story::script::Script;
 use lightcone_story::{A, B, C, Played, with};

@@ -2,11 +2,11 @@
 
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::consistency::single::Single;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, WorkloadMode};
 use lightcone_sim::trace::{Cause, EventKind};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 const CLIENT: NodeId = NodeId::client(0);

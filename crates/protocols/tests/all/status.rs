@@ -3,9 +3,8 @@
 use lightcone_hunt::{Unserved, judge_history, unserved};
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 use lightcone_test_data::sample;
 use serde_json::json;
 

@@ -1,9 +1,7 @@
 //! A transaction that runs alone sees its own writes, and commits however long it takes.
 
 use lightcone_protocols::find;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::A;
 use lightcone_story::script::Script;
 

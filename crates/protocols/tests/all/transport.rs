@@ -2,11 +2,11 @@
 //! cut only through its own timeout.
 
 use lightcone_protocols::{all, find};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Reorder, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Reorder;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 fn open(scenario: Scenario) -> Result<Played, String> {

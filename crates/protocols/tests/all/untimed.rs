@@ -2,14 +2,10 @@
 
 use lightcone_hunt::{Finding, Hunt, Strategy, judge};
 use lightcone_protocols::{all, find};
-use lightcone_sim::Steered;
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, NodeId, Ns, Session, Steered};
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::with;
 use lightcone_test_data::sample;

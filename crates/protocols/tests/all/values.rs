@@ -4,14 +4,11 @@ use lightcone_check::runs::history_of;
 use lightcone_check::{Model, OpStatus};
 use lightcone_hunt::judge_history;
 use lightcone_protocols::{all, find};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::CallResult;
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::CallResult;
+use lightcone_sim::protocol::program;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 const PLAIN: &str = "zebra";
 const AWKWARD: [&str; 13] = [

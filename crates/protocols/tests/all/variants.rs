@@ -1,9 +1,7 @@
 //! A broken variant tells what it does, and not the rule that it leaves out.
 
 use lightcone_protocols::find;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::script::Script;
 use lightcone_story::{A, B, C, Played, open_with, trouble, with};
 

@@ -1,7 +1,8 @@
 //! Scenarios that are valid, but probably mistaken.
 
 use lightcone_protocols::{find, warnings};
-use lightcone_sim::scenario::{Network, Scenario};
+use lightcone_sim::Scenario;
+use lightcone_sim::scenario::Network;
 
 #[test]
 fn a_protocol_that_needs_its_own_network_warns_of_the_general_one() {

@@ -1,18 +1,13 @@
 //! Verifies the explorer results that the labs on agreement quote.
 
-use lightcone_sim::Protocol;
 use lightcone_explore::{Counterexample, Network, Progress, Report};
 use lightcone_labs::Lab;
-use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::bully::Bully;
 use lightcone_protocols::consensus::vote::Vote;
 use lightcone_protocols::consistency::isolation::TxnStore;
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::nodes::two_generals::TwoGenerals;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Run, Scenario, Session};
 
 fn ask(model: &str, set: &[(&str, u64)], property: Option<&str>) -> Query {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();

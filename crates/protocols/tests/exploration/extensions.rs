@@ -1,9 +1,9 @@
 //! Explores Raft's extensions: omitting a rule causes a violation, and keeping it does not.
 
-use lightcone_sim::Run;
 use lightcone_explore::{Counterexample, Limits, Network, Progress};
-use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::exploration::{Query, Question, find};
+use lightcone_sim::Run;
 
 fn ask(set: &[(&str, u64)]) -> Query {
     ask_to_depth(u32::MAX, set)

@@ -1,14 +1,11 @@
 //! The adversary of Fischer, Lynch and Paterson against a deterministic Ben-Or.
 
-use lightcone_sim::Run;
 use lightcone_explore::valency::{Adversary, Schedule, Stop, Valency};
 use lightcone_explore::{Assumptions, Budgets, Network, Space, Watched, story};
 use lightcone_protocols::consensus::ben_or::{BenOr, Coin, Params};
-use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{NodeId, Nodes, Protocol, Run, Scenario};
 
 fn against(inputs: &str, limit: usize) -> Adversary<BenOr> {
     let nodes = Nodes { servers: 3, clients: 0 };

@@ -1,14 +1,13 @@
 use lightcone_explore::{
     ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Start, Strategy, Watched,
 };
-use lightcone_protocols::exploration::{Query, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_protocols::{find};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_protocols::exploration::{
+    Query, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few,
+};
+use lightcone_protocols::find;
+use lightcone_sim::protocol::Pictures;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Run, Scenario};
 
 fn asking(at: Option<Ns>, watched: Watched) -> RunQuestion {
     let budgets = Budgets { timers: Some(1), ..Budgets::default() };

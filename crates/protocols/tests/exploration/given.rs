@@ -1,9 +1,10 @@
 //! Searches from the prepared states.
 
 use lightcone_explore::{Budgets, Limits, Progress, ROLE, Shown, Watched};
-use lightcone_protocols::exploration::{PREPARED_STATES, Query, RunQuestion, ask, ask_election, election_question, refusers};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
+use lightcone_protocols::exploration::{
+    PREPARED_STATES, Query, RunQuestion, ask, ask_election, election_question, refusers,
+};
+use lightcone_sim::{NodeId, Scenario};
 
 fn prepared(title: &str) -> Scenario {
     PREPARED_STATES.iter().find(|state| state.title == title).unwrap().scenario()

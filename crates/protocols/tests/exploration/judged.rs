@@ -1,13 +1,12 @@
 //! Tests linearizability, `sometimes` properties and transition properties.
 
-use lightcone_sim::Run;
 use lightcone_explore::linear::{ClientEvent, first_unexplained, history};
 use lightcone_explore::{Limits, Progress, Report};
-use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::explored::Explored;
-use lightcone_sim::protocol::Protocol;
+use lightcone_protocols::exploration::{Query, Question, find};
+use lightcone_sim::exploration::explored::Explored;
+use lightcone_sim::{Protocol, Run};
 
 type Settings = &'static [(&'static str, u64)];
 

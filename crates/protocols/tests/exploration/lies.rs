@@ -1,12 +1,10 @@
 //! Tests that Byzantine messages cause violations that crashes cannot, and that these replay.
 
-use lightcone_sim::Protocol;
-use lightcone_sim::Run;
 use lightcone_explore::{Intervention, Limits, Network, Progress};
-use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
-use lightcone_sim::scenario::Action;
+use lightcone_sim::{Action, Protocol, Run};
 
 fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>, depth: u32) -> Query {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();

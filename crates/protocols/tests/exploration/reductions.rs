@@ -2,15 +2,15 @@
 //!
 //! `cargo test --profile heavy --test models reductions -- --ignored --nocapture` prints the table that docs/reference/hunting.md quotes.
 
-use lightcone_sim::Protocol;
-use lightcone_sim::Run;
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
-use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::reference::paxos_tla::PaxosTla;
 use lightcone_protocols::reference::tcommit::TCommit;
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
+use lightcone_sim::Protocol;
+use lightcone_sim::Run;
 
 /// The model's name, its settings, and an optional network override.
 type System = (&'static str, &'static [(&'static str, u64)], Option<Network>);

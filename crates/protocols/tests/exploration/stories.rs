@@ -1,16 +1,14 @@
 //! Tests known counterexamples: the violated property, the path length, and the replay.
 
-use lightcone_sim::Protocol;
-use lightcone_sim::Run;
 use lightcone_explore::{Counterexample, Network, Progress};
-use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
 use lightcone_protocols::consensus::paxos::Paxos;
 use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::exploration::{Query, Question, find};
 use lightcone_protocols::reference::paxos_tla::PaxosTla;
 use lightcone_protocols::reference::tcommit::TCommit;
 use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{Protocol, Run, Scenario};
 
 fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();

@@ -7,13 +7,10 @@
 use super::Answer;
 use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::session::Session;
 use crate::skew::{Skew, reading, timestamp};
-use crate::sorted;
 use crate::story::Story;
-use crate::time::LocalNs;
 use crate::trace::EventKind;
-use crate::words;
+use crate::{LocalNs, Session, sorted, words};
 
 /// The number of events to pick, so that their timestamps fit in the diagram. The events that sent their messages are
 /// shown in addition.

@@ -9,10 +9,9 @@ use serde_json::{Map, Value, json};
 
 use crate::ids::MsgId;
 use crate::rules::{VARIANT, sign, variant};
-use crate::scenario::{Action, Entry, Scenario, located};
-use crate::session::Session;
-use crate::sorted;
+use crate::scenario::{Entry, located};
 use crate::words::{Names, clock, list, name};
+use crate::{Action, Scenario, Session, sorted};
 
 const WITHOUT_KEY: &str = "without";
 const WITH_KEY: &str = "with";
@@ -160,7 +159,8 @@ pub(super) fn words(before: &dyn Session, after: &dyn Session) -> Option<String>
         return Some(format!("With “{title}”"));
     }
     if is_replay || added.is_empty() && removed.is_empty() {
-        let rules = [before, after].map(|session| session.simulation().missing_rule(variant(session.scenario())));
+        let rules =
+            [before, after].map(|session| session.simulation().missing_rule(variant(session.scenario())));
         return describe_changed_setting(old, new).map(|words| match rules {
             [old, Some(rule)] if old != Some(rule) => format!("Without the rule “{rule}”"),
             [Some(rule), None] => format!("With the rule “{rule}”"),
@@ -235,7 +235,8 @@ pub(super) fn label_before(before: &dyn Session, after: &dyn Session) -> Option<
 }
 
 pub(super) fn strikes_rule(before: &dyn Session, after: &dyn Session) -> bool {
-    let [old, new] = [before, after].map(|session| session.simulation().missing_rule(variant(session.scenario())));
+    let [old, new] =
+        [before, after].map(|session| session.simulation().missing_rule(variant(session.scenario())));
     old.is_none() && new.is_some()
 }
 

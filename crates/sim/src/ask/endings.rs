@@ -9,12 +9,11 @@ use super::edit;
 use crate::engine::Engine;
 use crate::ids::EventId;
 use crate::order::Key;
-use crate::session::Session;
 use crate::story::Story;
 use crate::story::contrast::{Contrast, Deed, Difference};
 use crate::story::waiting::waiting_servers;
-use crate::time::Ns;
 use crate::words::clock;
+use crate::{Ns, Session};
 
 /// The most events to simulate for the run before the edit. That run is computed in one blocking call.
 const MAX_EVENTS: u64 = 200_000;

@@ -9,18 +9,17 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use crate::call::TypedCall;
-use crate::fact::Phrase;
-use crate::ids::{EventId, MsgId, NodeId, OpId, OpSource, TimerId};
+use crate::ids::{EventId, MsgId, OpId, OpSource, TimerId};
 use crate::order::Key;
-use crate::pictures::{Legend, Picture};
+use crate::protocol::call::TypedCall;
+use crate::protocol::fact::Phrase;
+use crate::protocol::pictures::{Legend, Picture};
 use crate::protocol::{Awaited, LogView, MsgView};
 use crate::rules::Mark;
-use crate::scenario::{Action, Scenario};
-use crate::session::{Simulation, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
+use crate::session::{EventExplanation, NodeView, Pending, PendingItem, Progress, Simulation};
 use crate::sorted::Map;
-use crate::time::Ns;
 use crate::trace::Trace;
+use crate::{Action, NodeId, Ns, Scenario, Session};
 
 /// The run from which a [`Knowledge`] reads states and payloads.
 #[non_exhaustive]
@@ -222,11 +221,17 @@ impl Simulation for Knowledge<'_> {
     }
 
     fn marks(&self, event: EventId) -> Vec<Mark> {
-        self.trace.id_in_run(event).map(|id| self.run.read(|run| run.simulation().marks(id))).unwrap_or_default()
+        self.trace
+            .id_in_run(event)
+            .map(|id| self.run.read(|run| run.simulation().marks(id)))
+            .unwrap_or_default()
     }
 
     fn phrases(&self, event: EventId) -> Vec<Phrase> {
-        self.trace.id_in_run(event).map(|id| self.run.read(|run| run.simulation().phrases(id))).unwrap_or_default()
+        self.trace
+            .id_in_run(event)
+            .map(|id| self.run.read(|run| run.simulation().phrases(id)))
+            .unwrap_or_default()
     }
 
     fn reads_clock(&self, event: EventId) -> bool {

@@ -64,10 +64,10 @@ use std::str::FromStr;
 pub use self::edit::{are_related, patch_between, patched, rule_patch};
 pub use self::endings::Endings;
 pub use self::knowledge::{Knowledge, WholeRun};
-use crate::ids::{EventId, MsgId, NodeId};
+use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::session::Session;
 use crate::story::Story;
+use crate::{NodeId, Session};
 
 /// A question about a run. Links and labs store it as text: `why`, `why A:12` (an event), `why A#7` (a message),
 /// `as A`, `clocks` or `order A:3 B:2`.

@@ -3,10 +3,10 @@
 //! A *sketch* is a run that an author has written out event by event. Its events may already have labels.
 
 use super::Answer;
-use crate::ids::{EventId, MsgId, NodeId};
-use crate::session::Session;
+use crate::ids::{EventId, MsgId};
 use crate::trace::Trace;
 use crate::words::{list, name};
+use crate::{NodeId, Session};
 
 /// The most nodes that a sentence lists by name. Beyond that, it gives only a number.
 const MAX_NODES: usize = 6;

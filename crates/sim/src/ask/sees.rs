@@ -3,12 +3,12 @@
 //! The answer uses only the viewer's causal past, so it reveals nothing about the others that the viewer cannot know.
 
 use super::{Answer, LaneAnswer, Tone};
-use crate::ids::{EventId, NodeId, TimerId};
+use crate::ids::{EventId, TimerId};
 use crate::order::Key;
 use crate::scenario::Timing;
-use crate::session::Session;
 use crate::trace::{Cause, Trace};
 use crate::words::{list, moment, name};
+use crate::{NodeId, Session};
 
 /// The most nodes that a sentence lists by name. Beyond that, it gives only their number.
 const MAX_NAMED: usize = 4;
@@ -98,9 +98,10 @@ fn trigger(session: &dyn Session, step: EventId) -> Option<String> {
                 name(session.scenario(), id.node)
             ))
         }
-        Cause::Timer(seq) => {
-            Some(format!(" after its timer “{}”", session.simulation().timer(TimerId { node: step.node, seq })?))
-        }
+        Cause::Timer(seq) => Some(format!(
+            " after its timer “{}”",
+            session.simulation().timer(TimerId { node: step.node, seq })?
+        )),
         _ => None,
     }
 }

@@ -8,9 +8,9 @@ use rand::SeedableRng;
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::Rng;
 
-use crate::ids::{MsgId, NodeId};
+use crate::ids::MsgId;
 use crate::scenario::Reorder;
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 /// Part of a draw's key, so that draws for different purposes are independent.
 #[derive(Clone, Copy, Debug)]

@@ -6,4 +6,4 @@ pub mod hash;
 pub mod ids;
 pub mod pauses;
 pub mod sorted;
-pub mod time;
+pub(crate) mod time;

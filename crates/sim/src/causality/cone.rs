@@ -4,12 +4,12 @@
 //! messages, never by comparing events. The light-cone law says that both runs are equal outside the cone; the tests
 //! check this.
 
-use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes};
-use crate::plan::links_between;
-use crate::scenario::{CHANCE_COPY, Entry, Scenario, Target};
+use crate::ids::{EntryId, EventId, MsgId};
+use crate::scenario::plan::links_between;
+use crate::scenario::{CHANCE_COPY, Entry, Target};
 use crate::sorted::Map;
-use crate::time::Ns;
 use crate::trace::{FateKind, Instant, MessageRecord, NEVER, Trace};
+use crate::{NodeId, Nodes, Ns, Scenario};
 
 /// A future cone, stored as the instant at which each node enters it.
 #[derive(Clone, Debug, PartialEq, Eq)]

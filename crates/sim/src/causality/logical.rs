@@ -8,12 +8,12 @@
 
 use std::fmt;
 
-use crate::ids::{EventId, NodeId};
-use crate::stamp::dotted::Dvv;
-use crate::stamp::itc::Stamp;
-use crate::stamp::version::{Dot, VersionVector};
+use crate::NodeId;
+use crate::causality::stamp::dotted::Dvv;
+use crate::causality::stamp::itc::Stamp;
+use crate::causality::stamp::version::{Dot, VersionVector};
+use crate::ids::EventId;
 use crate::trace::{Cause, Trace};
-
 
 /// Interval tree clocks are computed only for this many events, because each depends on all earlier events.
 pub const MAX_EVENTS: usize = 200_000;

@@ -17,7 +17,8 @@ pub mod logical;
 pub mod stamp;
 pub mod vectors;
 
-use crate::ids::{EventId, MsgId, NodeId};
+use crate::NodeId;
+use crate::ids::{EventId, MsgId};
 use crate::trace::{Cause, Trace};
 
 impl Trace {
@@ -136,7 +137,7 @@ impl Trace {
     }
 
     fn root(&self, lane: usize, activations: u32) -> u32 {
-        crate::vectors::after(&self.lanes[lane].vectors, activations)
+        crate::causality::vectors::after(&self.lanes[lane].vectors, activations)
     }
 }
 
@@ -149,4 +150,3 @@ fn first(count: u32, is_so: impl Fn(u32) -> bool) -> u32 {
     }
     low
 }
-

@@ -9,7 +9,7 @@
 
 use crate::ids::EntryId;
 use crate::scenario::ClockSpec;
-use crate::time::{LocalNs, Ns};
+use crate::{LocalNs, Ns};
 
 const MILLION: i128 = 1_000_000;
 

@@ -33,7 +33,7 @@ fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
     let mut rolls = 0;
     move |bound| {
         rolls += 1;
-        chance.pick(crate::ids::NodeId::server(0), rolls, 0, bound)
+        chance.pick(crate::NodeId::server(0), rolls, 0, bound)
     }
 }
 

@@ -10,21 +10,21 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::{Engine, Playback};
-use crate::call::{Answer, Request};
-use crate::given::Given;
-use crate::ids::{EventId, NodeId, Nodes, OpId};
-use crate::illustration::{Illustration, Kind, Replay};
+use crate::ids::{EventId, OpId};
 use crate::monitor::{Monitor, Report, Seen};
-use crate::numbers::{CallResult, Gauge, Served};
 use crate::order::Key;
-use crate::pictures::Picture;
-use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
-use crate::protocol::{Awaited, Ctx, Event, Info, LogView, MsgView, Parts, Protocol, Status, View, Weight};
+use crate::protocol::call::{Answer, Request};
+use crate::protocol::given::Given;
+use crate::protocol::illustration::{Illustration, Kind, Replay};
+use crate::protocol::numbers::{CallResult, Gauge, Served};
+use crate::protocol::pictures::Picture;
+use crate::protocol::promise::Promises;
+use crate::protocol::stretch::STRETCH;
+use crate::protocol::{Awaited, Info, LogView, MsgView, Parts, Status, View, Weight};
 use crate::scenario::params;
-use crate::stretch::STRETCH;
-use crate::time::Ns;
+use crate::{Ctx, Event, NodeId, Nodes, Ns, Protocol};
 
 pub(crate) struct Factory {
     pub name: &'static str,
@@ -274,7 +274,11 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
     }
 
     fn status(&self, node: NodeId, state: &dyn Any, stable: &dyn Any) -> Status {
-        shown_status(node, Parts::pictures(&self.0).status(cast(state), cast(stable)), const { P::INFO.plain_clients })
+        shown_status(
+            node,
+            Parts::pictures(&self.0).status(cast(state), cast(stable)),
+            const { P::INFO.plain_clients },
+        )
     }
 
     fn view(&self, state: &dyn Any, stable: &dyn Any) -> View {

@@ -5,18 +5,17 @@
 //! run start over. Either way, the events are those of a fresh run of the whole script.
 
 use super::Engine;
-use crate::ids::{MsgId, NodeId, TimerId};
+use crate::ids::{MsgId, TimerId};
 use crate::network::Decider;
+use crate::network::rewrite::Rewriter;
 use crate::order::{Key, MESSAGE, TIMER};
-use crate::plan::Plan;
-use crate::registry::ProtocolEntry;
-use crate::rewrite::Rewriter;
 use crate::scenario::moves::PlayedMove;
-use crate::scenario::{Action, Entry, Features, Scenario, Target};
-use crate::session::{PendingItem, Session};
-use crate::time::Ns;
+use crate::scenario::plan::Plan;
+use crate::scenario::{Entry, Features, Target};
+use crate::session::PendingItem;
 use crate::trace::{FateKind, MessageRecord, NEVER};
 use crate::validate::BadScenario;
+use crate::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
 
 /// The messages that have arrived are forgotten this often, so that a long wait does not slow down later moves.
 const STEPS_BETWEEN_SWEEPS: usize = 256;

@@ -4,7 +4,8 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::adapter::Factory;
-use crate::ids::{MsgId, NodeId, OpId};
+use crate::NodeId;
+use crate::ids::{MsgId, OpId};
 use crate::protocol::any::{Column, Text};
 use crate::sorted::Map;
 

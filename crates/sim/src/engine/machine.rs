@@ -9,21 +9,19 @@ use std::hash::Hasher;
 use super::adapter::{AnyEvent, AnyMonitors, AnyProtocol, AnySeen, Factory};
 use super::line::{Call, Form, Line};
 use super::memory::{Handler, Memory};
-use crate::call::{Answer, TypedCall, is_stored_in};
 use crate::chance::Chance;
-use crate::ids::{EventId, NodeId, Nodes, OpId};
+use crate::ids::{EventId, OpId};
 use crate::monitor::{Environment, Report, Violation};
-use crate::numbers::{CallResult, Gauge, Served};
-use crate::plan::Plan;
 use crate::protocol::any::Text;
 use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
+use crate::protocol::call::{Answer, TypedCall, is_stored_in};
 use crate::protocol::headline::Observed;
-use crate::protocol::{Effect, Status};
-use crate::scenario::Scenario;
-use crate::stretch;
-use crate::time::Ns;
+use crate::protocol::numbers::{CallResult, Gauge, Served};
+use crate::protocol::{Effect, Status, stretch};
+use crate::scenario::plan::Plan;
 use crate::trace::{Cause, Instant};
 use crate::validate::BadScenario;
+use crate::{NodeId, Nodes, Ns, Scenario};
 
 /// The details of an event that monitors receive.
 #[derive(Clone, Copy)]

@@ -4,7 +4,7 @@ use std::any::Any;
 
 use super::adapter::{AnyEvent, AnyProtocol};
 use super::part::Part;
-use crate::ids::NodeId;
+use crate::NodeId;
 use crate::protocol::any::Value;
 use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
 

@@ -41,19 +41,18 @@ use self::snapshot::Snapshots;
 pub(crate) use self::snapshot::is_silent;
 pub use self::steered::Steered;
 pub(crate) use self::untraced::Untraced;
+use crate::causality::vectors::Vectors;
 use crate::chance::Chance;
-use crate::ids::{EventId, MsgId, NodeId, OpSource};
+use crate::ids::{EventId, MsgId, OpSource};
 use crate::network::Links;
 use crate::order::{Key, TIMER};
-use crate::plan::Plan;
 use crate::protocol::any_ctx::Setting;
 use crate::runaway::Guard;
-use crate::scenario::Scenario;
+use crate::scenario::plan::Plan;
 use crate::session::Progress;
-use crate::time::Ns;
 use crate::trace::{Cause, Instant, Lane, Trace};
 use crate::validate::BadScenario;
-use crate::vectors::Vectors;
+use crate::{NodeId, Ns, Scenario};
 
 /// One run of a scenario, whatever its protocol.
 pub(crate) struct Engine {

@@ -1,10 +1,9 @@
 //! The event loop's bookkeeping for a node. The node's protocol state and disk are in the
 //! [`Machine`](super::machine::Machine).
 
-use crate::ids::NodeId;
 use crate::order::Key;
 use crate::sorted::Map;
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LiveNode {

@@ -43,8 +43,7 @@ impl Part {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{NodeId, Nodes};
-    use crate::time::Ns;
+    use crate::{NodeId, Nodes, Ns};
 
     fn setting(is_disk_slow: bool, crash_after: Option<u32>) -> Setting {
         let alone = Setting::alone(NodeId::server(0), Nodes { servers: 1, clients: 0 }, Ns::ZERO);

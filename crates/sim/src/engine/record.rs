@@ -3,10 +3,10 @@
 use super::Engine;
 use super::machine::MonitoredEvent;
 use super::replay::{Checkpoint, Past, checkpoint_interval};
+use crate::causality::vectors::{Line, ZERO};
 use crate::ids::EventId;
 use crate::order::Key;
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, MARK_EVERY, Mark, Trace};
-use crate::vectors::{Line, ZERO};
 
 impl Engine {
     pub(super) fn record(&mut self, key: Key, index: usize, kind: EventKind, cause: Cause) {

@@ -8,16 +8,16 @@ use super::line::Extent;
 use super::replay::checkpoint_interval;
 use super::snapshot::Snapshot;
 use super::{Engine, message_id};
-use crate::cone::changed_entries;
-use crate::faults::RandomFaultKind;
-use crate::ids::{EntryId, NodeId};
+use crate::causality::cone::changed_entries;
+use crate::ids::EntryId;
 use crate::order::{Key, MESSAGE, TIMER};
-use crate::plan::links_between;
-use crate::scenario::{Action, Entry, Scenario, Target};
+use crate::scenario::faults::RandomFaultKind;
+use crate::scenario::plan::links_between;
+use crate::scenario::{Entry, Target};
 use crate::sorted::{Map, Set};
-use crate::time::Ns;
 use crate::trace::{Fate, FateKind, Lane, MARK_EVERY, MessageRecord};
 use crate::validate::BadScenario;
+use crate::{Action, NodeId, Ns, Scenario};
 
 impl Engine {
     /// Starts a run of an edited scenario from this run's last unaffected snapshot; `None` if there is none. The result

@@ -7,25 +7,22 @@ use super::Engine;
 use super::line::Form;
 use super::machine::EffectInWords;
 use super::replay::{Past, Playback};
-use crate::call::TypedCall;
-use crate::fact::Phrase;
 use crate::hash::PortableHasher;
-use crate::ids::{EventId, MsgId, NodeId, OpId, OpSource, TimerId};
-use crate::illustration::{Illustration, Kind};
+use crate::ids::{EventId, MsgId, OpId, OpSource, TimerId};
 use crate::measured::Blueprint;
-use crate::numbers::{Gauge, Served};
 use crate::order::Key;
-use crate::pictures::{Legend, Picture};
-use crate::promise::Promises;
+use crate::protocol::call::TypedCall;
+use crate::protocol::fact::Phrase;
+use crate::protocol::illustration::{Illustration, Kind};
+use crate::protocol::numbers::{Gauge, Served};
+use crate::protocol::pictures::{Legend, Picture};
+use crate::protocol::promise::Promises;
 use crate::protocol::{Awaited, Effect, LogView, MsgView};
 use crate::rules::Mark;
 use crate::runaway::Runaway;
-use crate::scenario::Scenario;
-use crate::session::{Simulation, Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
-use crate::sorted;
-use crate::time::Ns;
+use crate::session::{Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Simulation};
 use crate::trace::{Cause, EventKind, FateKind, Instant, MARK_EVERY, NEVER, Trace};
-use crate::words;
+use crate::{NodeId, Ns, Scenario, Session, sorted, words};
 
 impl Session for Engine {
     fn scenario(&self) -> &Scenario {

@@ -8,9 +8,10 @@ use std::rc::Rc;
 use super::Engine;
 use super::machine::Memories;
 use super::node::LiveNode;
+use crate::Action;
 use crate::ids::{EntryId, MsgId, OpSource};
 use crate::order::{ENVIRONMENT, Key, OP};
-use crate::scenario::{Action, Target};
+use crate::scenario::Target;
 use crate::sorted::Set;
 
 /// The initial number of events between snapshots (small in tests). At [`MAX_SNAPSHOTS`] snapshots, every other one is dropped

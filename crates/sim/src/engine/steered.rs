@@ -4,13 +4,12 @@
 //! Running the finished scenario from its beginning gives the same events.
 
 use super::Engine;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, OpSource, TimerId};
+use crate::ids::{EntryId, EventId, MsgId, OpSource, TimerId};
 use crate::order::Key;
-use crate::scenario::{Action, Entry, Network, Scenario, copy_number};
-use crate::session::Session;
-use crate::time::Ns;
+use crate::scenario::{Entry, Network, copy_number};
 use crate::trace::{Fate, FateKind, MessageRecord, Trace};
 use crate::validate::BadScenario;
+use crate::{Action, NodeId, Ns, Scenario, Session};
 
 /// A run in which nothing happens until the caller asks for it. Each step must be later than the one before.
 pub struct Steered(Box<Engine>);
@@ -19,8 +18,10 @@ impl Steered {
     /// Boots the nodes of `scenario`, with the protocol of `like`. Ignores the scenario's script, random faults and
     /// workload, and all of its network but the latency.
     pub fn start(like: &dyn Session, mut scenario: Scenario) -> Result<Steered, BadScenario> {
-        let blueprint =
-            like.simulation().blueprint().ok_or_else(|| BadScenario("a recorded run cannot be steered".to_owned()))?;
+        let blueprint = like
+            .simulation()
+            .blueprint()
+            .ok_or_else(|| BadScenario("a recorded run cannot be steered".to_owned()))?;
 
         scenario.faults.clear();
         scenario.workload.ops.clear();

@@ -1,16 +1,16 @@
 //! The event loop's steps: dispatches a queued key to its node, and applies the node's effects.
 
 use super::{Activation, Engine, message_id};
-use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
+use crate::ids::{EntryId, EventId, MsgId, OpId, OpSource, TimerId};
+use crate::network::rewrite::Rewriter;
 use crate::network::{Decider, SendResult, Sending};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
-use crate::protocol::Effect;
-use crate::protocol::headline::{Declared, Headline};
-use crate::rewrite::Rewriter;
-use crate::time::Ns;
+use crate::protocol::headline::Declared;
+use crate::protocol::{Effect, Headline};
 use crate::trace::{
     Cause, EventKind, FateKind, Instant, MessageRecord, NEVER, OpRecord, TimerRecord, WriteRecord,
 };
+use crate::{NodeId, Ns};
 
 impl Engine {
     pub(super) fn happen(&mut self, key: Key) {

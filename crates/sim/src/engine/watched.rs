@@ -1,11 +1,11 @@
 //! Reports a traced run to an observer, in the same way as an untraced one.
 
 use super::Engine;
+use crate::Ns;
 use crate::ids::{EventId, OpSource};
 use crate::measured::{OpOrigin, Watch};
-use crate::numbers::Served;
+use crate::protocol::numbers::Served;
 use crate::session::Progress;
-use crate::time::Ns;
 use crate::trace::{Cause, EventKind};
 
 impl Engine {

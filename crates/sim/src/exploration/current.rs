@@ -3,14 +3,12 @@
 use std::any::Any;
 
 use crate::engine::Engine;
-use crate::ids::{MsgId, NodeId};
+use crate::exploration::single_step::Local;
+use crate::ids::MsgId;
 use crate::order::Key;
-use crate::protocol::Protocol;
 use crate::protocol::any::{cast, cast_some};
-use crate::run::Run;
-use crate::session::{PendingItem, Session};
-use crate::single_step::Local;
-
+use crate::session::PendingItem;
+use crate::{NodeId, Protocol, Run, Session};
 
 /// The global state at the moment that a run has reached.
 pub struct GlobalState<P: Protocol> {

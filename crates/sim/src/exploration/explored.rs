@@ -7,9 +7,8 @@
 use std::collections::BTreeMap;
 
 pub use super::monitors::monitors;
-use crate::ids::{NodeId, Nodes};
-use crate::protocol::Protocol;
-use crate::single_step::Local;
+use crate::exploration::single_step::Local;
+use crate::{NodeId, Nodes, Protocol};
 
 /// A fact that is remembered for ever once a state makes it true. Two milestones conflict if they agree in `property`
 /// and `about`, but differ in `is`.

@@ -8,12 +8,13 @@ use std::rc::Rc;
 
 use super::explored::{Broken, Explored, Milestone, World};
 use super::single_step::Local;
-use crate::ids::{EventId, NodeId, Nodes};
+use crate::ids::EventId;
 use crate::monitor::{Monitor, Report, Seen};
 use crate::protocol::any::cast;
 use crate::sorted::{Map, Set};
+use crate::{NodeId, Nodes};
 
-/// Returns one monitor per property, for use in [`crate::protocol::Protocol::monitors`].
+/// Returns one monitor per property, for use in [`crate::Protocol::monitors`].
 ///
 /// A milestone conflict is reported once per subject. An invariant is reported each time that it goes from holding to
 /// broken.

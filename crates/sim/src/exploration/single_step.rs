@@ -9,11 +9,11 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use crate::ids::{NodeId, Nodes, OpId};
+use crate::ids::OpId;
 use crate::protocol::any::cast;
 use crate::protocol::any_ctx::{AnyCtx, Setting};
-use crate::protocol::{Ctx, Effect, EffectOf, Event, Protocol};
-use crate::time::Ns;
+use crate::protocol::{Effect, EffectOf};
+use crate::{Ctx, Event, NodeId, Nodes, Ns, Protocol};
 
 /// Predetermined results for a protocol's random picks. Further picks return 0.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -308,4 +308,3 @@ pub fn step<P: Protocol>(
     }
     StepResult { effects, answers: any.take_answers(), effects_in_all: any.effect_count }
 }
-

@@ -9,9 +9,9 @@ use std::fmt;
 use rand_xoshiro::rand_core::Rng;
 
 use crate::chance::{Chance, Draw, below};
-use crate::ids::{MsgId, NodeId};
+use crate::ids::MsgId;
 use crate::scenario::Latency;
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 /// The cap on samples from heavy-tailed distributions: one hour, in ns.
 const MAX_SAMPLE_NS: f64 = 3_600e9;

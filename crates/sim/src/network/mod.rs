@@ -4,15 +4,15 @@ pub mod latency;
 pub(crate) mod rewrite;
 
 use crate::chance::{Chance, Draw, below};
-use crate::ids::{EntryId, MsgId, NodeId};
-use crate::plan::{Plan, Touch, TouchKind};
-use crate::rewrite::{Lie, Rewrites};
+use crate::ids::{EntryId, MsgId};
+use crate::network::rewrite::{Lie, Rewrites};
+use crate::scenario::plan::{Plan, Touch, TouchKind};
 use crate::scenario::{
     CHANCE_COPY, CHANCE_FORM, CutRule, How, Latency, Network, Place, Reorder, Timing, copy_number,
 };
 use crate::sorted::{self, Map};
-use crate::time::Ns;
 use crate::trace::{Fate, FateKind, Instant, MessageRecord, NEVER};
+use crate::{NodeId, Ns};
 
 /// The properties of one direction of a link.
 #[derive(Clone, Debug)]

@@ -3,9 +3,10 @@
 //! A forgery is numbered like a copy, and its payload is stored separately. The original counts as lost where the
 //! forgery replaces it, so the sender's record still shows what it really sent.
 
+use crate::NodeId;
 use crate::chance::{Draw, below};
 use crate::engine::{Form, Machine};
-use crate::ids::{EntryId, NodeId};
+use crate::ids::EntryId;
 use crate::scenario::How;
 use crate::trace::{Instant, MessageRecord};
 

@@ -1,4 +1,4 @@
-//! The non-generic part of [`Ctx`](super::Ctx), compiled once for all protocols.
+//! The non-generic part of [`Ctx`](crate::Ctx), compiled once for all protocols.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -6,15 +6,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::any::{Column, Text, Value, cast, column};
 use super::headline::Declared;
-use super::{Effect, EffectOf, Protocol};
+use super::{Effect, EffectOf};
 use crate::chance::Chance;
 use crate::clock::Reading;
-use crate::ids::{NodeId, Nodes, OpId};
-use crate::numbers::Served;
+use crate::exploration::single_step::Answers;
+use crate::ids::OpId;
+use crate::protocol::numbers::Served;
 use crate::rules::Mark;
 use crate::scenario::Latency;
-use crate::single_step::Answers;
-use crate::time::Ns;
+use crate::{NodeId, Nodes, Ns, Protocol};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Setting {

@@ -2,13 +2,12 @@
 
 use std::fmt;
 
-use super::Protocol;
 use super::any::{push, shared};
 use super::any_ctx::AnyCtx;
-use crate::ids::{NodeId, OpId};
-use crate::numbers::Served;
+use crate::ids::OpId;
+use crate::protocol::numbers::Served;
 use crate::scenario::Latency;
-use crate::time::{LocalNs, Ns};
+use crate::{LocalNs, NodeId, Ns, Protocol};
 
 /// A handler's access to its clocks, disk, timers, random numbers and the network.
 pub struct Ctx<'a, P: Protocol> {
@@ -28,7 +27,7 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Whether this is the boot with which the run begins, rather than a restart. A real node cannot tell after it has
-    /// lost its disk, so use this only to set up a [given state](crate::given).
+    /// lost its disk, so use this only to set up a [given state](crate::protocol::given).
     pub fn is_first_step(&self) -> bool {
         self.any.setting.activation == 1
     }

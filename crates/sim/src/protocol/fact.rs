@@ -7,11 +7,11 @@
 use std::fmt;
 use std::hash::Hash;
 
+use super::Rank;
 use super::any_ctx::AnyCtx;
 use super::headline::{Declared, Headline, Question, Role, hash};
 pub use super::phrase::{Count, Phrase};
-use super::{Ctx, Protocol, Rank};
-use crate::ids::NodeId;
+use crate::{Ctx, NodeId, Protocol};
 
 /// Something that a handler has decided or found.
 pub trait Fact<P: Protocol> {

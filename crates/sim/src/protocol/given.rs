@@ -5,10 +5,10 @@
 
 use serde_json::{Map, Value};
 
-use super::Protocol;
-use crate::ids::{NodeId, Nodes, OpId, OpSource, excerpt};
+use crate::ids::{OpId, OpSource, excerpt};
 use crate::monitor::{Monitor, Report, Seen};
-use crate::scenario::{Scenario, spelling};
+use crate::scenario::spelling;
+use crate::{NodeId, Nodes, Protocol, Scenario};
 
 /// The name of the parameter that holds the given state, unless the protocol has its own parameter of that name.
 pub const START: &str = "start";

@@ -5,13 +5,12 @@ use std::fmt;
 use std::marker::PhantomData;
 
 use crate::engine::{Engine, Playback};
-use crate::ids::{MsgId, NodeId};
+use crate::ids::MsgId;
 use crate::order::Key;
-use crate::protocol::Protocol;
 use crate::protocol::any::{cast, cast_some};
-use crate::session::{PendingItem, Session};
-use crate::time::Ns;
+use crate::session::PendingItem;
 use crate::trace::{Cause, EventRecord, Trace};
+use crate::{NodeId, Ns, Protocol, Session};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]

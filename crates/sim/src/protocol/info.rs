@@ -1,8 +1,7 @@
 //! A protocol's constants.
 
-use crate::pictures::Legend;
-use crate::protocol::Protocol;
-use crate::scenario::Scenario;
+use crate::protocol::pictures::Legend;
+use crate::{Protocol, Scenario};
 
 /// Everything that is known about a protocol before it runs, apart from its three names. Name the fields that you need,
 /// and end with `..Info::NONE`.

@@ -14,17 +14,16 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::Serializer as ToValue;
 use serde_json::{Map, Value};
 
-use crate::call::{Answer, Request};
-use crate::ids::{NodeId, OpId};
-use crate::numbers::{CallResult, Gauge, Served};
-use crate::protocol::parts::MESSAGE_BYTES;
-use crate::time::Ns;
+use crate::ids::OpId;
 use crate::monitor::{Copied, Monitor, Report, Seen};
 use crate::protocol::any::cast;
 use crate::protocol::any_ctx::AnyCtx;
-use crate::protocol::{Ctx, Effect, EffectOf, Event, Forgery, Measures, Parts, Protocol};
+use crate::protocol::call::{Answer, Request};
+use crate::protocol::numbers::{CallResult, Gauge, Served};
+use crate::protocol::parts::MESSAGE_BYTES;
+use crate::protocol::{Effect, EffectOf, Forgery, Measures, Parts};
 use crate::scenario::params;
-
+use crate::{Ctx, Event, NodeId, Ns, Protocol};
 
 /// An effect of the inner protocol and, for [`Effect::Persist`], the disk after the write.
 pub type InnerEffect<Q> = (EffectOf<Q>, Option<<Q as Protocol>::Stable>);
@@ -60,7 +59,13 @@ fn done<Q: Protocol>(any: &AnyCtx) -> Vec<InnerEffect<Q>> {
 
 /// A protocol that wraps another, and shares its disk, operations and results. It gets the inner protocol's
 /// [`Measures`] and [`Forgery`].
-pub trait Layer: Protocol<Stable = <<Self as Layer>::Inner as Protocol>::Stable, Op = <<Self as Layer>::Inner as Protocol>::Op, Ret = <<Self as Layer>::Inner as Protocol>::Ret> {
+pub trait Layer:
+    Protocol<
+        Stable = <<Self as Layer>::Inner as Protocol>::Stable,
+        Op = <<Self as Layer>::Inner as Protocol>::Op,
+        Ret = <<Self as Layer>::Inner as Protocol>::Ret,
+    >
+{
     type Inner: Protocol;
 
     fn inside(&self) -> &Self::Inner;
@@ -78,7 +83,13 @@ pub trait Layer: Protocol<Stable = <<Self as Layer>::Inner as Protocol>::Stable,
     fn timer_of(timer: <Self::Inner as Protocol>::Timer) -> Self::Timer;
 
     /// Sends a message on behalf of the inner protocol.
-    fn send_for(&self, state: &mut Self::State, to: NodeId, msg: <Self::Inner as Protocol>::Msg, ctx: &mut Ctx<'_, Self>);
+    fn send_for(
+        &self,
+        state: &mut Self::State,
+        to: NodeId,
+        msg: <Self::Inner as Protocol>::Msg,
+        ctx: &mut Ctx<'_, Self>,
+    );
 
     /// Boots the inner protocol. `around` wraps the inner state in the layer's state.
     fn boot_inside(
@@ -100,7 +111,12 @@ pub trait Layer: Protocol<Stable = <<Self as Layer>::Inner as Protocol>::Stable,
         self.carry_out(state, done, ctx);
     }
 
-    fn carry_out(&self, state: &mut Self::State, done: Vec<InnerEffect<Self::Inner>>, ctx: &mut Ctx<'_, Self>) {
+    fn carry_out(
+        &self,
+        state: &mut Self::State,
+        done: Vec<InnerEffect<Self::Inner>>,
+        ctx: &mut Ctx<'_, Self>,
+    ) {
         for (effect, written) in done {
             match effect {
                 Effect::Persist => ctx.persist(|disk| {

@@ -1,9 +1,8 @@
 //! The metrics that a protocol publishes. They have no effect on a run.
 
-use crate::call::CallStatus;
+use crate::Ns;
 use crate::ids::OpId;
-use crate::time::Ns;
-
+use crate::protocol::call::CallStatus;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Gauge {

@@ -1,12 +1,12 @@
 //! The parts that a protocol may lack: its words, pictures, measures and forgery.
 
-use super::{Awaited, LogView, MsgView, Protocol, Status, View, Weight, undeclared};
-use crate::call::{Answer, Request};
+use super::{Awaited, LogView, MsgView, Status, View, Weight, undeclared};
 use crate::ids::OpId;
-use crate::illustration::{Illustration, Kind, Replay};
-use crate::numbers::{CallResult, Gauge, Served};
-use crate::pictures::Picture;
-use crate::time::Ns;
+use crate::protocol::call::{Answer, Request};
+use crate::protocol::illustration::{Illustration, Kind, Replay};
+use crate::protocol::numbers::{CallResult, Gauge, Served};
+use crate::protocol::pictures::Picture;
+use crate::{Ns, Protocol};
 
 /// The size of a message whose protocol does not [state](Measures::size) it.
 pub(crate) const MESSAGE_BYTES: u32 = 100;
@@ -22,21 +22,38 @@ pub struct Parts<P: Protocol> {
 }
 
 impl<P: Protocol> Parts<P> {
-    pub const NONE: Self = Parts { words: |_| &Defaults, pictures: |_| &Defaults, measures: |_| &Defaults, forgery: |_| &Defaults };
+    pub const NONE: Self = Parts {
+        words: |_| &Defaults,
+        pictures: |_| &Defaults,
+        measures: |_| &Defaults,
+        forgery: |_| &Defaults,
+    };
 
-    pub const fn with_words(self) -> Self where P: Words {
+    pub const fn with_words(self) -> Self
+    where
+        P: Words,
+    {
         Parts { words: |protocol| protocol, ..self }
     }
 
-    pub const fn with_pictures(self) -> Self where P: Pictures {
+    pub const fn with_pictures(self) -> Self
+    where
+        P: Pictures,
+    {
         Parts { pictures: |protocol| protocol, ..self }
     }
 
-    pub const fn with_measures(self) -> Self where P: Measures {
+    pub const fn with_measures(self) -> Self
+    where
+        P: Measures,
+    {
         Parts { measures: |protocol| protocol, ..self }
     }
 
-    pub const fn with_forgery(self) -> Self where P: Forgery {
+    pub const fn with_forgery(self) -> Self
+    where
+        P: Forgery,
+    {
         Parts { forgery: |protocol| protocol, ..self }
     }
 
@@ -88,7 +105,7 @@ pub trait Words<P: Protocol = Self> {
         plain(&format!("{timer:?}"))
     }
 
-    /// The name by which the parameter [`stretch`](crate::stretch) refers to a timer. Saved files contain this name. The default is
+    /// The name by which the parameter [`stretch`](crate::protocol::stretch) refers to a timer. Saved files contain this name. The default is
     /// derived from the timer's description.
     fn timer_name(&self, timer: &P::Timer) -> String {
         undeclared::timer_name(&self.describe_timer(timer))

@@ -3,7 +3,7 @@
 
 use std::fmt::Display;
 
-use crate::ids::NodeId;
+use crate::NodeId;
 use crate::sorted::Set;
 
 /// Who does what, and why: `B` `rejects` `tea`: `it has promised 1.C`.

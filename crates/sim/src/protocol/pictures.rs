@@ -1,7 +1,7 @@
 //! A node's state as a few general kinds of pictures. A protocol describes them, and the diagram draws them.
 
 use crate::protocol::LogItem;
-use crate::time::{LocalNs, Ns};
+use crate::{LocalNs, Ns};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]

@@ -1,8 +1,7 @@
 //! The protocol name and parameter names of a scenario that holds a program's source text. The crate `lightcone-javascript`
 //! runs the program.
 
-use crate::registry::ProtocolEntry;
-use crate::scenario::Scenario;
+use crate::{ProtocolEntry, Scenario};
 
 /// The protocol's name in files and links.
 pub const NAME: &str = "own";

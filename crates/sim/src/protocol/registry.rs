@@ -3,18 +3,14 @@
 use serde_json::{Map, Value};
 
 use crate::engine::{BadParams, Engine, Factory};
-use crate::ids::Nodes;
-use crate::protocol::spoken;
-use crate::protocol::{Info, Protocol, default_scenario};
-use crate::run::Run;
-use crate::scenario::Scenario;
-use crate::session::Session;
+use crate::protocol::{Info, default_scenario, spoken};
 use crate::validate::BadScenario;
+use crate::{Nodes, Protocol, Run, Scenario, Session};
 
 /// Starts a run of a valid scenario. Nothing has happened in it yet.
 pub type Start = fn(Scenario) -> Result<Box<dyn Session>, BadScenario>;
 
-pub fn start<P: Protocol>(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
+pub fn start_session<P: Protocol>(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
     start_with(scenario, Factory::of::<P>(), session::<P>)
 }
 
@@ -109,7 +105,7 @@ impl ProtocolEntry {
     /// Whether this is the protocol that runs a program, whose source text is in the scenario. Also works on a
     /// placeholder entry.
     pub fn is_program(&self) -> bool {
-        self.name == crate::program::NAME
+        self.name == crate::protocol::program::NAME
     }
 
     /// The names of the parameters that are durations.
@@ -169,7 +165,7 @@ impl ProtocolEntry {
             is_loaded: true,
             scenario: default_scenario::<P>,
             default_params: Factory::of::<P>().default_params,
-            start: start::<P>,
+            start: start_session::<P>,
             resume: resume::<P>,
             check_op: |text| check_op(Factory::of::<P>(), text),
             check_params: |params, nodes| check_params(Factory::of::<P>(), params, nodes),

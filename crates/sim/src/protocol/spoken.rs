@@ -3,7 +3,7 @@
 
 use std::fmt::Display;
 
-use super::Protocol;
+use crate::Protocol;
 
 /// Pairs of a written and a spoken pattern, in which each `{}` is one word.
 pub(crate) type Patterns = [(&'static str, &'static str)];

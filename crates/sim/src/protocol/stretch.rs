@@ -4,10 +4,8 @@
 use serde_json::Value;
 
 use crate::ids::{TimerId, excerpt};
-use crate::scenario::Scenario;
-use crate::session::Session;
 use crate::sorted::Map;
-use crate::time::Ns;
+use crate::{Ns, Scenario, Session};
 
 pub const STRETCH: &str = "stretch";
 

@@ -1,16 +1,16 @@
 //! Builds a trace by hand, event by event, for runs that no protocol computes.
 
 use super::session::{HOST, tick};
+use crate::causality::vectors::Vectors;
 use crate::clock::Clock;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource};
+use crate::ids::{EntryId, EventId, MsgId, OpId, OpSource};
 use crate::order::Key;
-use crate::scenario::{ClockSpec, Features, Scenario};
-use crate::time::Ns;
+use crate::scenario::{ClockSpec, Features};
 use crate::trace::{
     Cause, CutSpan, EventKind, EventRecord, Fate, FateKind, Instant, Lane, MARK_EVERY, Mark, MessageRecord,
     OpRecord, Trace,
 };
-use crate::vectors::Vectors;
+use crate::{NodeId, Ns, Scenario};
 
 /// The trace of a sketch, as it grows. All its nodes are servers, and they are up from the start.
 ///

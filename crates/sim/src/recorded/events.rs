@@ -1,9 +1,8 @@
 //! The `Recording` type and its events.
 
-use crate::pauses;
 use crate::recorded::order::{Order, Shift};
-use crate::time::Ns;
 use crate::validate::BadScenario;
+use crate::{Ns, pauses};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoggedEvent<'a> {

@@ -1,7 +1,7 @@
 //! Messages that a log reports as lost. They have no receiving event, so they are stored as attributes of the sending
 //! event.
 
-use crate::time::Ns;
+use crate::Ns;
 use crate::trace::FateKind;
 
 const MARKER_PREFIX: &str = "lightcone.lost=";

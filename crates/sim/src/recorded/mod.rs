@@ -22,12 +22,10 @@ pub use self::lost::Lost;
 pub use self::notable::reports_error;
 pub use self::store::{scenario, scenario_with_pauses, whole};
 
-use crate::ids::Nodes;
 use crate::protocol::Info;
-use crate::registry::ProtocolEntry;
-use crate::scenario::{Action, Scenario, VERSION};
-use crate::session::Session;
+use crate::scenario::VERSION;
 use crate::validate::{BadScenario, MAX_SERVERS};
+use crate::{Action, Nodes, ProtocolEntry, Scenario, Session};
 
 /// The value of `Scenario::protocol` for a recording.
 pub const NAME: &str = "log";
@@ -52,11 +50,15 @@ pub fn is_kept(scenario: &Scenario) -> bool {
 /// The registry entry that plays recordings. Not offered as a protocol.
 pub const ENTRY: ProtocolEntry = ProtocolEntry {
     summary: "The log of a real system, as a run",
-    info: Info { chapter: "", params: &[
-        ("log", "what happened, as text"),
-        ("kept", "the hash of a log that is too long for that"),
-        ("title", "what the log is called"),
-    ], ..Info::NONE },
+    info: Info {
+        chapter: "",
+        params: &[
+            ("log", "what happened, as text"),
+            ("kept", "the hash of a log that is too long for that"),
+            ("title", "what the log is called"),
+        ],
+        ..Info::NONE
+    },
     is_loaded: true,
     scenario: |nodes| Scenario::new(NAME, nodes.unwrap_or(1)),
     start: |scenario| Ok(Box::new(session::Replay::start(scenario)?)),
@@ -93,4 +95,3 @@ fn check(scenario: &Scenario, recording: &Recording) -> Result<(), BadScenario> 
         None => Ok(()),
     }
 }
-

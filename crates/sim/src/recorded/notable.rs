@@ -1,7 +1,7 @@
 //! Finds the part of a log that a reader wants to see first.
 
 use super::Recording;
-use crate::time::Ns;
+use crate::Ns;
 
 /// Words that indicate an error. Matched case-insensitively.
 const ERROR_WORDS: [&str; 9] =

@@ -1,9 +1,8 @@
 //! Computes a total order and times for logged events, consistent with happens-before.
 
-use crate::pauses;
 use crate::recorded::events::{LoggedEvent, Message, STEP};
-use crate::time::Ns;
 use crate::validate::BadScenario;
+use crate::{Ns, pauses};
 
 pub(super) struct Order {
     pub events: Vec<(u32, Ns)>,

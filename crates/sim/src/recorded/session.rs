@@ -5,25 +5,25 @@ use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use crate::causality::vectors::{Line, Vectors, ZERO};
 use crate::clock::{Change, Clock};
 use crate::hash::PortableHasher;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource};
+use crate::ids::{EntryId, EventId, MsgId, OpId, OpSource};
 use crate::order::Key;
 use crate::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use crate::recorded::events::{Recording, StoredDetail};
 use crate::recorded::order::begins;
 use crate::recorded::{Lost, check, store};
-use crate::scenario::{ClockSpec, Features, Scenario};
+use crate::scenario::{ClockSpec, Features};
 use crate::session::{
-    Spans, Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session, SpanView,
+    Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, SpanView, Spans,
 };
-use crate::time::Ns;
 use crate::trace::{
     Cause, EventKind, EventRecord, Fate, FateKind, Lane, MARK_EVERY, Mark, MessageRecord, NEVER, OpRecord,
     Trace,
 };
 use crate::validate::BadScenario;
-use crate::vectors::{Line, Vectors, ZERO};
+use crate::{NodeId, Ns, Scenario, Session};
 
 /// The status of every host: logs have no roles.
 pub(super) const HOST: Status = Status { role: "", weight: Weight::Thin, epoch: None };

@@ -6,12 +6,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use serde_json::Value;
 
 use crate::hash::PortableHasher;
-use crate::ids::{NodeId, excerpt};
-use crate::pauses;
+use crate::ids::excerpt;
 use crate::recorded::NAME;
 use crate::recorded::events::{Recording, STEP};
-use crate::scenario::Scenario;
 use crate::validate::BadScenario;
+use crate::{NodeId, Scenario, pauses};
 
 /// The maximum size of an embedded recording, in bytes. A longer one is referred to by hash, to keep scenarios and
 /// links small.
@@ -53,7 +52,7 @@ pub async fn scenario_with_pauses(recording: Recording, title: &str, pause: &imp
     let mut scenario = Scenario::new(NAME, recording.lanes.len() as u16);
     scenario.workload.clients = 0;
     scenario.until =
-        recording.end() + if recording.is_timed { crate::time::Ns(recording.end().0 / 50) } else { STEP };
+        recording.end() + if recording.is_timed { crate::Ns(recording.end().0 / 50) } else { STEP };
     let names = (0..).zip(&recording.lanes).map(|(lane, name)| (NodeId::server(lane), shorten_name(name)));
     scenario.names = names.filter(|(node, name)| !name.is_empty() && node.to_string() != *name).collect();
     if !title.is_empty() {

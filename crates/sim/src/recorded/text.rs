@@ -24,10 +24,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
+use crate::Ns;
 use crate::ids::excerpt;
 use crate::recorded::events::{Event, Recording, STEP, StoredDetail};
 use crate::recorded::order::{Shift, begins};
-use crate::time::Ns;
 use crate::validate::BadScenario;
 
 impl Recording {

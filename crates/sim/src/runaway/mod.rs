@@ -9,10 +9,9 @@ use std::fmt;
 
 pub use self::onset::Onset;
 use crate::order::{Key, MESSAGE, TIMER};
-use crate::program;
-use crate::scenario::Scenario;
-use crate::time::Ns;
+use crate::protocol::program;
 use crate::trace::Trace;
+use crate::{Ns, Scenario};
 
 /// The number of events between two checks.
 const CHECK_EVERY: u64 = 256;

@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
 use super::{Runaway, WINDOW};
-use crate::ids::{EventId, NodeId};
+use crate::NodeId;
+use crate::ids::EventId;
 use crate::trace::{EventKind, FateKind, Trace};
 
 /// The lowest Strahler number that counts as multiplying work. Nested retries for each peer, value and batch reach only

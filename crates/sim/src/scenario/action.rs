@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Action;
-use crate::ids::NodeId;
+use crate::{Action, NodeId};
 
 /// A kind of Byzantine behaviour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

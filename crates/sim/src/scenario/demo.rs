@@ -7,10 +7,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::order::Key;
-use crate::scenario::Scenario;
-use crate::sorted;
-use crate::time::Ns;
 use crate::validate::{BadScenario, MAX_TEXT, MAX_UNTIL};
+use crate::{Ns, Scenario, sorted};
 
 pub const MAX_REMARKS: usize = 600;
 
@@ -88,8 +86,9 @@ impl Narration {
     }
 }
 
-pub(super) fn check(scenario: &Scenario) -> Result<(), BadScenario> {
-    let is_bad = |it: &Remark| it.text.len() > MAX_TEXT || it.text.contains(char::is_control) || it.at.at > MAX_UNTIL;
+pub(crate) fn check(scenario: &Scenario) -> Result<(), BadScenario> {
+    let is_bad =
+        |it: &Remark| it.text.len() > MAX_TEXT || it.text.contains(char::is_control) || it.at.at > MAX_UNTIL;
     if scenario.remarks.len() > MAX_REMARKS || scenario.remarks.iter().any(is_bad) {
         return Err(BadScenario(format!(
             "a demo has at most {MAX_REMARKS} notes and questions within its run, each one line of up to {MAX_TEXT} bytes"

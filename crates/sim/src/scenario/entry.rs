@@ -7,9 +7,9 @@ use std::str::FromStr;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
+use crate::Ns;
 use crate::ids::{BadId, EntryId, excerpt};
 use crate::scenario::{Entry, KINDS, kinds, shorthand, spelling};
-use crate::time::Ns;
 
 /// A JSON object whose fields are removed as they are parsed.
 pub(crate) struct Fields {

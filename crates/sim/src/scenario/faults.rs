@@ -7,11 +7,10 @@
 use serde::Serialize;
 
 use crate::chance::{Chance, below};
-use crate::ids::{EntryId, NodeId};
-use crate::scenario::{Action, Entry, How, Scenario};
+use crate::ids::EntryId;
+use crate::scenario::{Entry, How};
 use crate::sorted::Set;
-use crate::time::Ns;
-
+use crate::{Action, NodeId, Ns, Scenario};
 
 /// The number of slots per mean time between faults.
 const SLOTS_PER_MEAN_INTERVAL: u64 = 8;

@@ -2,8 +2,7 @@
 //!
 //! Other code reads the fields of [`Features`], and does not ask which kind of run it has.
 
-use crate::recorded;
-use crate::scenario::Scenario;
+use crate::{Scenario, recorded};
 
 /// What a run has, and how it is told. Get it from [`Scenario::features`] or
 /// [`Trace::features`](crate::trace::Trace::features).

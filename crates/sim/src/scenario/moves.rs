@@ -7,10 +7,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::{EntryId, OpId, OpSource};
 use crate::order::Key;
-use crate::scenario::Scenario;
-use crate::time::Ns;
 use crate::trace::Trace;
 use crate::validate::{BadScenario, MAX_UNTIL};
+use crate::{Ns, Scenario};
 
 pub const MAX_MOVES: usize = 300;
 
@@ -77,7 +76,7 @@ impl Scenario {
     }
 }
 
-pub(super) fn check(scenario: &Scenario) -> Result<(), BadScenario> {
+pub(crate) fn check(scenario: &Scenario) -> Result<(), BadScenario> {
     let moves = scenario.moves.as_deref().unwrap_or_default();
     let is_in_order = moves.is_sorted_by_key(PlayedMove::start)
         && moves.iter().all(|it| Ns::ZERO < it.at && it.at <= it.end && it.end <= MAX_UNTIL);

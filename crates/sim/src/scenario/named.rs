@@ -11,15 +11,13 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::entry::{Fields, Read};
-use crate::ids::{NodeId, excerpt};
+use crate::ids::excerpt;
 use crate::order::Key;
-use crate::registry::ProtocolEntry;
-use crate::scenario::{Action, Entry, Scenario, Target, node_names, shorthand};
-use crate::session::{Pending, PendingItem, Progress, Session};
-use crate::sorted;
-use crate::time::Ns;
+use crate::scenario::entry::{Fields, Read};
+use crate::scenario::{Entry, Target, node_names, shorthand};
+use crate::session::{Pending, PendingItem, Progress};
 use crate::validate::{BadScenario, bad, check_entry, read_draft};
+use crate::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session, sorted};
 
 /// The maximum number of entries that select their target by description.
 pub const MAX_NAMED: usize = 1_000;
@@ -29,14 +27,14 @@ pub const MAX_EVENTS: u64 = 2_000_000;
 /// The entries of a script whose targets have no ids yet.
 #[derive(Clone, Debug, Default)]
 pub struct NamedEntries {
-    pub(super) entries: Vec<NamedEntry>,
+    pub(crate) entries: Vec<NamedEntry>,
     /// The original JSON, kept if it refers to nodes by name. Such names can be resolved only once the protocol has
     /// supplied them.
-    pub(super) written: Option<Value>,
+    pub(crate) written: Option<Value>,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct NamedEntry {
+pub(crate) struct NamedEntry {
     /// The entry, with a placeholder as its target.
     pub entry: Entry,
     pub description: Description,
@@ -44,7 +42,7 @@ pub(super) struct NamedEntry {
 
 /// A timer or a message, as a person describes it.
 #[derive(Clone, Debug)]
-pub(super) struct Description {
+pub(crate) struct Description {
     /// The timer's node, or the message's sender.
     node: NodeId,
     /// The message's receiver; `None`: it is a timer.

@@ -3,8 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Place, is_default};
-use crate::ids::NodeId;
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

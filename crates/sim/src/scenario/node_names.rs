@@ -4,9 +4,9 @@ use std::mem::take;
 
 use serde_json::Value;
 
-use crate::ids::{BadId, NodeId};
-use crate::scenario::Scenario;
+use crate::ids::BadId;
 use crate::validate::MAX_ENTRIES;
+use crate::{NodeId, Scenario};
 
 /// JSON pointers to the lists whose items refer to nodes. The keys of `clocks` also refer to nodes, and are handled
 /// separately.
@@ -27,7 +27,7 @@ fn is_name(text: &str, servers: u64) -> bool {
 
 /// If the scenario refers to nodes by name, clears all its parts that refer to nodes and returns the original JSON, to
 /// be resolved later.
-pub(super) fn set_aside(written: &mut Value) -> Option<Value> {
+pub(crate) fn set_aside(written: &mut Value) -> Option<Value> {
     let (servers, mut has_names) = (written["nodes"].as_u64().unwrap_or(0), false);
     replace_node_names(written, &mut |text| {
         has_names |= is_name(text, servers);
@@ -42,7 +42,7 @@ pub(super) fn set_aside(written: &mut Value) -> Option<Value> {
 }
 
 /// Replaces the names that `scenario` gives to its nodes by their ids.
-pub(super) fn to_ids(written: &mut Value, scenario: &Scenario) {
+pub(crate) fn to_ids(written: &mut Value, scenario: &Scenario) {
     replace_node_names(written, &mut |text| {
         if !is_name(text, scenario.nodes.into()) {
             return Vec::new();
@@ -56,7 +56,7 @@ pub(super) fn to_ids(written: &mut Value, scenario: &Scenario) {
 }
 
 /// Returns an error for each string in `written` that should identify a node, but is not a valid node ID.
-pub(super) fn bad_ids(written: &mut Value) -> Vec<BadId> {
+pub(crate) fn bad_ids(written: &mut Value) -> Vec<BadId> {
     let mut errors = Vec::new();
     replace_node_names(written, &mut |text| {
         errors.extend(text.parse::<NodeId>().err());

@@ -7,8 +7,7 @@ use super::Network;
 use super::entry::{Fields, Read};
 use super::shorthand::time;
 use super::written::object;
-use crate::ids::NodeId;
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 /// A city, or a data centre, with some of the nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -5,13 +5,13 @@
 
 use crate::clock::{Change, Clock};
 use crate::engine::is_silent;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes, TimerId};
-use crate::rewrite::ByzantineSpan;
-use crate::scenario::{Entry, How, Latency, Scenario};
+use crate::ids::{EntryId, EventId, MsgId, TimerId};
+use crate::network::rewrite::ByzantineSpan;
+use crate::scenario::workload::Pace;
+use crate::scenario::{Entry, How, Latency};
 use crate::sorted::{self, Map, Set};
-use crate::time::Ns;
 use crate::trace::{CutSpan, EventKind, Instant, NEVER};
-use crate::workload::Pace;
+use crate::{NodeId, Nodes, Ns, Scenario};
 
 /// The script's entries and the random faults, indexed by target.
 #[derive(Clone, Debug)]
@@ -110,7 +110,7 @@ impl Plan {
             ops: Map::new(),
             paces: Map::new(),
         };
-        let by_chance = crate::faults::entries(scenario);
+        let by_chance = crate::scenario::faults::entries(scenario);
         let mut script: Vec<&Entry> = scenario.script.iter().chain(&by_chance).collect();
         sorted::sort_by_key(&mut script, |entry| (entry.at, entry.rank, entry.id));
         for entry in script {

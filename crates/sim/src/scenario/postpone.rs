@@ -4,11 +4,12 @@
 //! the next rank, and each message or timer that was still due gets a *postponement*: one entry stops it, and another
 //! lets it go on at the rank after that. No time passes, so a postponement is neither a fault nor a person's edit.
 
-use super::{Action, Entry};
+use super::Entry;
 use crate::ids::EntryId;
-use crate::session::{PendingItem, Session};
+use crate::session::PendingItem;
 use crate::sorted::Set;
 use crate::trace::Instant;
+use crate::{Action, Session};
 
 /// A change to a script.
 #[derive(Clone, Debug, PartialEq, Eq)]

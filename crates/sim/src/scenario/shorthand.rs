@@ -4,10 +4,8 @@
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
 
-use crate::entry::{Read, shown};
-use crate::registry::ProtocolEntry;
-use crate::scenario::Scenario;
-use crate::time::Ns;
+use crate::scenario::entry::{Read, shown};
+use crate::{Ns, ProtocolEntry, Scenario};
 
 /// Parses a time that has a unit; `None` for other text, including a bare number.
 fn with_unit(text: &str) -> Option<Ns> {
@@ -30,7 +28,7 @@ pub fn times_to_ns(value: &mut Value) {
 }
 
 /// Converts times in a scenario's parameters to nanoseconds, except in parameters whose default is a string.
-pub(super) fn params_to_ns(scenario: &mut Scenario, protocol: &ProtocolEntry) {
+pub(crate) fn params_to_ns(scenario: &mut Scenario, protocol: &ProtocolEntry) {
     let usual = (protocol.carried(&scenario.params).default_params)();
     for (name, value) in &mut scenario.params {
         if usual.get(name).is_some_and(|usual| !usual.is_string()) && protocol.name != crate::recorded::NAME {
@@ -63,13 +61,13 @@ fn not_a_time(subject: &str, value: &Value) -> String {
     )
 }
 
-pub(super) fn deserialize_time<'de, D: Deserializer<'de>>(from: D) -> Result<Ns, D::Error> {
+pub(crate) fn deserialize_time<'de, D: Deserializer<'de>>(from: D) -> Result<Ns, D::Error> {
     let value = Value::deserialize(from)?;
     time("", &value).map_err(|_| serde::de::Error::custom(not_a_time("a time", &value)))
 }
 
 /// Replaces a time that may have a sign, such as `"-50ms"`, by its nanoseconds.
-pub(super) fn offset_to_ns(value: &mut Value) {
+pub(crate) fn offset_to_ns(value: &mut Value) {
     let Some(text) = value.as_str() else { return };
     let size = with_unit(text.strip_prefix(['-', '+']).unwrap_or(text));
     if let Some(size) = size.and_then(|size| i64::try_from(size.0).ok()) {
@@ -78,7 +76,7 @@ pub(super) fn offset_to_ns(value: &mut Value) {
 }
 
 /// Removes the `until` field from each of `faults`, and returns equivalent `end-faults` script entries.
-pub(super) fn fault_ends(faults: Option<&mut Value>) -> Read<Vec<Value>> {
+pub(crate) fn fault_ends(faults: Option<&mut Value>) -> Read<Vec<Value>> {
     let faults = faults.and_then(Value::as_array_mut).into_iter().flatten();
     let ends = faults.zip(1u32..).filter_map(|(fault, number)| {
         let until = fault.as_object_mut()?.remove("until").filter(|until| !until.is_null())?;

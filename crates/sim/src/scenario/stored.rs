@@ -4,12 +4,10 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use super::{ClockSpec, Entry, Network, Scenario, Workload, demo, moves, shorthand};
-use crate::faults::Fault;
-use crate::ids::NodeId;
-use crate::sorted;
-use crate::time::Ns;
+use super::{ClockSpec, Entry, Network, Workload, demo, moves, shorthand};
+use crate::scenario::faults::Fault;
 use crate::validate::BadScenario;
+use crate::{NodeId, Ns, Scenario, sorted};
 
 const MOVES: &str = "played-moves";
 const REMARKS: &str = "demo-remarks";
@@ -47,9 +45,33 @@ impl From<Scenario> for Stored {
         params.extend(scenario.stored_params());
 
         let Scenario {
-            version, protocol, nodes, names, network, faults, clocks, workload, seed, until, script, ..
+            version,
+            protocol,
+            nodes,
+            names,
+            network,
+            faults,
+            clocks,
+            workload,
+            seed,
+            until,
+            script,
+            ..
         } = scenario;
-        Stored { version, protocol, params, nodes, names, network, faults, clocks, workload, seed, until, script }
+        Stored {
+            version,
+            protocol,
+            params,
+            nodes,
+            names,
+            network,
+            faults,
+            clocks,
+            workload,
+            seed,
+            until,
+            script,
+        }
     }
 }
 
@@ -57,10 +79,23 @@ impl TryFrom<Stored> for Scenario {
     type Error = BadScenario;
 
     fn try_from(stored: Stored) -> Result<Scenario, BadScenario> {
-        let Stored { version, protocol, params, nodes, names, network, faults, clocks, workload, seed, until, script } =
-            stored;
+        let Stored {
+            version,
+            protocol,
+            params,
+            nodes,
+            names,
+            network,
+            faults,
+            clocks,
+            workload,
+            seed,
+            until,
+            script,
+        } = stored;
         let empty = Scenario::new(&protocol, nodes);
-        let mut scenario = Scenario { version, names, network, faults, clocks, workload, seed, until, script, ..empty };
+        let mut scenario =
+            Scenario { version, names, network, faults, clocks, workload, seed, until, script, ..empty };
 
         for (name, value) in params {
             scenario.set_stored_param(&name, value)?;

@@ -3,10 +3,9 @@
 use std::fmt::Write;
 
 use crate::chance::{Chance, Draw, below};
-use crate::ids::NodeId;
-use crate::plan::Plan;
+use crate::scenario::plan::Plan;
 use crate::scenario::{Latency, Workload, WorkloadMode};
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 /// Identifiers of a call's independent random draws: `OPERATION_DRAW` picks the operation, `TIME_DRAW` its time, and `FIRST_KEY_DRAW` and above
 /// its keys.

@@ -6,12 +6,12 @@
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
-use crate::entry::{Fields, Read};
-use crate::faults::{Fault, RandomFaultKind};
+use crate::Ns;
 use crate::ids::excerpt;
+use crate::scenario::entry::{Fields, Read};
+use crate::scenario::faults::{Fault, RandomFaultKind};
 use crate::scenario::shorthand::time;
 use crate::scenario::{ClockSpec, CutRule, Latency, LinkSpec, Reorder, Timing, WorkloadMode};
-use crate::time::Ns;
 
 /// Splits an enum value into tag and contents: an object with one key, or a bare string with null contents.
 fn split_enum_tag(value: &Value) -> Option<(&str, &Value)> {
@@ -232,7 +232,7 @@ impl<'de> Deserialize<'de> for Reorder {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::NodeId;
+    use crate::NodeId;
 
     #[test]
     fn what_is_written_reads_back() {

@@ -1,14 +1,15 @@
 //! The part of a run that its protocol gives it.
 
-use crate::fact::Phrase;
-use crate::ids::{EventId, MsgId, NodeId, OpId, TimerId};
-use crate::illustration::{Illustration, Kind};
+use crate::NodeId;
+use crate::ids::{EventId, MsgId, OpId, TimerId};
 use crate::measured::Blueprint;
-use crate::numbers::{Gauge, Served};
 use crate::order::Key;
-use crate::pictures::{Legend, Picture};
-use crate::promise::Promises;
 use crate::protocol::Awaited;
+use crate::protocol::fact::Phrase;
+use crate::protocol::illustration::{Illustration, Kind};
+use crate::protocol::numbers::{Gauge, Served};
+use crate::protocol::pictures::{Legend, Picture};
+use crate::protocol::promise::Promises;
 use crate::rules::Mark;
 use crate::runaway::Runaway;
 
@@ -91,7 +92,7 @@ pub trait Simulation {
     }
 
     /// If the whole of `text` is one of the run's calls in the protocol's syntax, returns that call's
-    /// [words](super::Session::call_words). Returns any other text as it is.
+    /// [words](crate::Session::call_words). Returns any other text as it is.
     fn words_if_call(&self, text: String) -> String {
         text
     }
@@ -110,7 +111,7 @@ pub trait Simulation {
         None
     }
 
-    /// A timer's name in the parameter [`stretch`](crate::stretch).
+    /// A timer's name in the parameter [`stretch`](crate::protocol::stretch).
     fn timer_name(&self, _id: TimerId) -> Option<String> {
         None
     }

@@ -1,7 +1,7 @@
 //! The marks that only a sketch has.
 
-use crate::ids::{MsgId, NodeId};
-use crate::time::Ns;
+use crate::ids::MsgId;
+use crate::{NodeId, Ns};
 
 /// The marks that a sketch's author draws, besides events and messages. The defaults are those of any other run.
 pub trait SketchMarks {

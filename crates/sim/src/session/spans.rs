@@ -1,7 +1,7 @@
 //! The nested spans of a log from a tracing system.
 
+use crate::Ns;
 use crate::ids::EventId;
-use crate::time::Ns;
 
 /// The spans of a log. The defaults are those of any other run.
 pub trait Spans {

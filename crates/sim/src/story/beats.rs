@@ -9,9 +9,9 @@ use std::iter::successors;
 
 use super::Story;
 use super::cut::change_at;
+use crate::Session;
 use crate::ids::{EventId, MsgId, OpId, OpSource};
 use crate::order::Key;
-use crate::session::Session;
 use crate::trace::{Cause, EventKind, OpRecord, Trace};
 
 /// A call has at most this many phases. The limit is needed because a wave may never end, as with a circling token.

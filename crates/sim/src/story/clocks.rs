@@ -12,14 +12,12 @@
 
 use super::{Episode, Kind, Outcome, Story};
 use crate::engine::Engine;
-use crate::ids::{EventId, NodeId};
+use crate::ids::EventId;
 use crate::order::Key;
-use crate::scenario::{Action, ClockSpec, Entry, Network, Scenario, Target};
-use crate::session::Session;
+use crate::scenario::{ClockSpec, Entry, Network, Target};
 use crate::skew::Skew;
-use crate::sorted;
-use crate::time::Ns;
 use crate::trace::EventKind;
+use crate::{Action, NodeId, Ns, Scenario, Session, sorted};
 
 /// Each wrong clock costs another run, and each outcome a replay. Clocks, events and outcomes beyond these three limits
 /// are not examined, so no clock is blamed there.
@@ -88,7 +86,8 @@ impl Story {
 impl TrueRun {
     fn of(session: &dyn Session, node: NodeId, from: Ns) -> Option<TrueRun> {
         let mut run: Box<dyn Session> =
-            Engine::start(with_true_clock(session.scenario(), node), session.simulation().blueprint()?.0).ok()?;
+            Engine::start(with_true_clock(session.scenario(), node), session.simulation().blueprint()?.0)
+                .ok()?;
         run.run_until(session.trace().reached() + MAX_OUTCOME_DELAY + MAX_OUTCOME_DELAY, MAX_EVENTS);
         let story = Story::of(run.trace());
 

@@ -10,13 +10,10 @@ use std::collections::BTreeSet;
 
 use super::cut::leadership;
 use super::{Kind, Outcome, Story};
-use crate::fact::Phrase;
 use crate::ids::{EventId, OpId, OpSource};
 use crate::order::Key;
-use crate::scenario::Action;
-use crate::session::Session;
-use crate::sorted;
-use crate::time::Ns;
+use crate::protocol::fact::Phrase;
+use crate::{Action, Ns, Session, sorted};
 
 /// A comparison covers at most this many outcomes of each run, because getting each phrase costs a replay.
 const MAX_OUTCOMES: usize = 2_000;
@@ -120,7 +117,8 @@ impl Deed {
             Kind::Declared(declaration) => session.trace().lanes().any(|(node, lane)| {
                 let on_topic =
                     lane.headlines.iter().filter(|it| it.topic == declaration.topic && it.rank.is_some());
-                let mut phrases = on_topic.flat_map(|it| session.simulation().phrases(EventId { node, index: it.event }));
+                let mut phrases =
+                    on_topic.flat_map(|it| session.simulation().phrases(EventId { node, index: it.event }));
                 phrases.any(|phrase| self.has_title_of(&phrase))
             }),
             Kind::Stall { call: None, .. } => {

@@ -11,10 +11,11 @@ use super::exchange::Leg;
 use super::tally::is_lost;
 use super::waves::{WaveId, Waves};
 use super::{Declaration, Kind, Outcome, Story};
-use crate::ids::{EventId, MsgId, NodeId, OpId, OpSource};
+use crate::NodeId;
+use crate::ids::{EventId, MsgId, OpId, OpSource};
 use crate::order::Key;
-use crate::protocol::headline::{Headline, Role};
-use crate::protocol::{Rank, Status, Weight};
+use crate::protocol::headline::Role;
+use crate::protocol::{Headline, Rank, Status, Weight};
 use crate::sorted::{Map, Set};
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, Lane, Trace};
 

@@ -4,7 +4,8 @@
 //! any duplicates or forgeries of it.
 
 use super::cut::{headlines_at, input};
-use crate::ids::{EventId, MsgId, NodeId};
+use crate::NodeId;
+use crate::ids::{EventId, MsgId};
 use crate::order::Key;
 use crate::protocol::headline::Role;
 use crate::trace::{Cause, FateKind, Trace};

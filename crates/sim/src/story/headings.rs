@@ -6,16 +6,15 @@
 use std::fmt;
 
 use super::{Declaration, Episode, Kind, Outcome, Story};
-use crate::call::{CallStatus, Request};
-use crate::fact::Phrase;
-use crate::ids::{NodeId, OpId, OpSource};
+use crate::ids::{OpId, OpSource};
 use crate::order::Key;
+use crate::protocol::call::{CallStatus, Request};
+use crate::protocol::fact::Phrase;
 use crate::protocol::headline::Role;
 use crate::protocol::{Joint, Rank};
-use crate::session::Session;
 use crate::sorted::Set;
 use crate::trace::EventKind;
-use crate::words;
+use crate::{NodeId, Session, words};
 
 /// A heading lists at most this many nodes or things by name. Beyond that it gives a number: `4 nodes`.
 const MAX_NAMED: usize = 3;
@@ -33,7 +32,7 @@ pub struct Heading {
 }
 
 impl Heading {
-    /// Splits the text of a [headline](crate::protocol::Ctx::headline) into title and detail.
+    /// Splits the text of a [headline](crate::Ctx::headline) into title and detail.
     pub fn of(text: &str) -> Heading {
         Heading::from(Phrase::of_text(NodeId::server(0), text.to_owned()))
     }

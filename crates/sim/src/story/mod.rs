@@ -78,12 +78,12 @@ pub(crate) use self::cut::{headlines_at, input};
 pub use self::headings::Heading;
 pub use self::tally::{Part, Tally};
 use self::waves::{WaveId, Waves};
-use crate::fact::Phrase;
+use crate::Ns;
 use crate::ids::{EventId, MsgId, OpId};
 use crate::order::Key;
 use crate::protocol::Rank;
+use crate::protocol::fact::Phrase;
 use crate::protocol::headline::Role;
-use crate::time::Ns;
 use crate::trace::{OpRecord, Trace};
 
 /// The outcomes of a run, in order. A story covers only the part of the run that was computed when the story was built.

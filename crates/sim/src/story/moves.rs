@@ -5,8 +5,7 @@ use super::{Episode, Kind, Story};
 use crate::ids::MsgId;
 use crate::order::Key;
 use crate::protocol::Rank;
-use crate::session::Session;
-use crate::words;
+use crate::{Session, words};
 
 impl Episode<'_> {
     /// Whether the step that declares the lead outcome also informs other servers, as a 2PC coordinator does when it

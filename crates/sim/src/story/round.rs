@@ -9,14 +9,13 @@ use std::cmp::Reverse;
 use super::Story;
 use super::cut::{headlines_at, headlines_until, input};
 use super::exchange::{Exchange, Leg, receiver, sent_in, sent_since, step_start};
-use crate::fact::{Count, Phrase};
-use crate::ids::{EventId, MsgId, NodeId, OpId};
+use crate::ids::{EventId, MsgId, OpId};
 use crate::order::Key;
-use crate::protocol::MsgView;
-use crate::protocol::headline::{Headline, Role};
-use crate::session::Session;
-use crate::sorted;
+use crate::protocol::fact::{Count, Phrase};
+use crate::protocol::headline::Role;
+use crate::protocol::{Headline, MsgView};
 use crate::trace::Trace;
+use crate::{NodeId, Session, sorted};
 
 /// A search looks at no more than this many of a node's messages or headlines.
 const MAX_LOOKBACK: usize = 1_000;

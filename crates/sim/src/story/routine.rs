@@ -3,9 +3,9 @@
 
 use super::Story;
 use super::cut::change_at;
+use crate::Session;
 use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::session::Session;
 use crate::trace::{Cause, FateKind};
 
 /// To recognise a retry, a message is compared with this many of its sender's earlier messages.

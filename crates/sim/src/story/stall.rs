@@ -6,11 +6,11 @@ use super::exchange::{Leg, is_cut, receiver, sent_in, sent_since};
 use super::headings::nodes;
 use super::round::{latest_headlines, progress};
 use super::{Outcome, Part, Story, Tally};
-use crate::ids::{MsgId, NodeId};
+use crate::ids::MsgId;
 use crate::order::Key;
-use crate::session::Session;
 use crate::sorted::Set;
 use crate::trace::{FateKind, Trace};
+use crate::{NodeId, Session};
 
 /// Limits the search for a quorum's size in `is_tolerated`. After the lost message's sender and one running server that
 /// the same step sent to, it tries the run's first `QUORUM_SEARCH_LIMIT` nodes. At each node it reads the latest `QUORUM_SEARCH_LIMIT` counts

@@ -4,10 +4,10 @@
 use super::exchange::Exchange;
 use super::round::{Round, objection};
 use super::{Episode, Kind, Outcome, Story};
-use crate::ids::{MsgId, NodeId};
+use crate::ids::MsgId;
 use crate::order::Key;
-use crate::session::Session;
 use crate::trace::{FateKind, MessageRecord};
+use crate::{NodeId, Session};
 
 /// The state of a quorum that a node is collecting, voter by voter. For example: A needs 2 votes and has its own, B
 /// refused, and the request to C was lost.

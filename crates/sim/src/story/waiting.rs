@@ -4,13 +4,13 @@ use super::Story;
 use super::exchange::is_cut;
 use super::headings::nodes;
 use crate::ask::{Question, Subject};
-use crate::ids::{EventId, NodeId, OpId};
+use crate::ids::{EventId, OpId};
 use crate::order::Key;
 use crate::protocol::{Rank, Weight};
-use crate::session::{Condition, PendingItem, Session};
+use crate::session::{Condition, PendingItem};
 use crate::sorted::Set;
 use crate::trace::Trace;
-use crate::{why, words};
+use crate::{NodeId, Session, why, words};
 
 impl Story {
     /// The caption after the last beat. It names the servers and the call that are still waiting when the run ends. If

@@ -8,9 +8,10 @@ use std::collections::VecDeque;
 use std::ops::{Index, IndexMut};
 
 use super::Declaration;
-use crate::ids::{EventId, MsgId, NodeId, Nodes};
+use crate::ids::{EventId, MsgId};
 use crate::order::Key;
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, OpRecord, Trace};
+use crate::{NodeId, Nodes};
 
 /// A wave keeps at least this many of its latest unclaimed messages, and at most twice as many. The limit is needed
 /// because some waves never end, such as that of a circling token.

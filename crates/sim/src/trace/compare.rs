@@ -1,12 +1,10 @@
 //! Compares two runs: their common events, and where they diverge.
 
-use crate::ids::{EventId, MsgId, NodeId};
+use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::session::Session;
 use crate::sorted::Map;
-use crate::time::Ns;
 use crate::trace::{Cause, EventRecord, Trace};
-
+use crate::{NodeId, Ns, Session};
 
 /// The events that two runs have in common.
 ///

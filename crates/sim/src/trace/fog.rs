@@ -7,11 +7,11 @@ use super::{
     Cause, EventKind, Fate, FateKind, Lane, MARK_EVERY, Mark, MessageRecord, NEVER, OpRecord, TimerRecord,
     Trace, WriteRecord,
 };
-use crate::ids::{EventId, NodeId};
+use crate::ids::EventId;
 use crate::order::Key;
-use crate::protocol::headline::Headline;
+use crate::protocol::Headline;
 use crate::sorted::Set;
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Fog {

@@ -1,6 +1,7 @@
 //! Finds events to jump to, such as the next leader change or violation.
 
-use crate::ids::{EventId, NodeId};
+use crate::NodeId;
+use crate::ids::EventId;
 use crate::order::Key;
 use crate::protocol::{Status, Weight};
 use crate::trace::{EventKind, FateKind, Trace};

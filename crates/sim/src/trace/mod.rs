@@ -1,25 +1,24 @@
 //! The record of a run: events, messages and their fates, timers, operations, clocks and violations.
 //!
 //! A trace is independent of the protocol, and holds only IDs and times. Payloads come from the
-//! [`Session`](crate::session::Session).
+//! [`Session`](crate::Session).
 
 pub mod compare;
 mod fog;
 pub mod landmarks;
-pub mod order;
 mod records;
 
+use crate::causality::vectors::Vectors;
 use crate::clock::Clock;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes, TimerId};
+use crate::ids::{EntryId, EventId, MsgId, TimerId};
 use crate::monitor::Violation;
 use crate::order::Key;
-use crate::protocol::Status;
-use crate::protocol::headline::{Headline, Observed};
+use crate::protocol::headline::Observed;
+use crate::protocol::{Headline, Status};
 use crate::scenario::moves::PlayedMove;
 use crate::scenario::{CHANCE_COPY, Features};
 use crate::sorted::{Map, Set};
-use crate::time::Ns;
-use crate::vectors::Vectors;
+use crate::{NodeId, Nodes, Ns};
 
 pub use self::records::{
     Cause, CutSpan, EventKind, EventRecord, Fate, FateKind, MessageRecord, OpRecord, TimerRecord, WriteRecord,
@@ -121,7 +120,7 @@ impl Lane {
 }
 
 impl Trace {
-    /// The first step that called [`Ctx::mark_revised`](crate::protocol::Ctx::mark_revised).
+    /// The first step that called [`Ctx::mark_revised`](crate::Ctx::mark_revised).
     pub fn revised(&self) -> Option<Key> {
         self.revised
     }

@@ -1,9 +1,9 @@
 //! The records in a trace: events, messages and their fates, timers, operations and cuts.
 
 use super::{Instant, NEVER};
-use crate::ids::{EntryId, MsgId, NodeId, OpId};
+use crate::ids::{EntryId, MsgId, OpId};
 use crate::order::Key;
-use crate::time::{LocalNs, Ns};
+use crate::{LocalNs, NodeId, Ns};
 
 /// Defines [`EventKind`] from a list of `Variant("name")`.
 macro_rules! event_kinds {

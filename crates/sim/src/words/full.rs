@@ -3,16 +3,14 @@
 use super::sentences::{Scripted, scripted};
 use super::short::{Style, label, quoted, timed_trigger, trigger};
 use super::{list, moment, name};
-use crate::ids::{EventId, MsgId, NodeId};
+use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::program;
 use crate::protocol::headline::Role;
-use crate::protocol::undeclared;
+use crate::protocol::{program, undeclared};
 use crate::scenario::Words;
-use crate::session::Session;
 use crate::story::{Heading, headlines_at};
-use crate::time::Ns;
 use crate::trace::{EventKind, EventRecord};
+use crate::{NodeId, Ns, Session};
 
 /// The most receivers that a caption lists by name. With more, it gives only their number.
 const MAX_RECEIVERS: usize = 4;

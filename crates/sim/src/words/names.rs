@@ -1,10 +1,9 @@
 //! The parts of a sentence: nodes, messages, timers and moments.
 
-use crate::ids::{MsgId, NodeId, TimerId};
-use crate::scenario::{Scenario, Words};
-use crate::session::Session;
-use crate::time::Ns;
+use crate::ids::{MsgId, TimerId};
+use crate::scenario::Words;
 use crate::trace::Trace;
+use crate::{NodeId, Ns, Scenario, Session};
 
 pub fn name(scenario: &Scenario, node: NodeId) -> String {
     scenario.names.get(&node).cloned().unwrap_or_else(|| node.to_string())
@@ -61,7 +60,11 @@ impl Words for Names<'_> {
     }
 
     fn timer(&self, id: TimerId) -> String {
-        format!("{} of {}", self.0.simulation().timer(id).unwrap_or_else(|| "timer".to_owned()), self.node(id.node))
+        format!(
+            "{} of {}",
+            self.0.simulation().timer(id).unwrap_or_else(|| "timer".to_owned()),
+            self.node(id.node)
+        )
     }
 
     fn call(&self, written: &str) -> String {

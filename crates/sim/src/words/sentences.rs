@@ -3,10 +3,9 @@
 use super::{Names, name, title};
 use crate::ids::{EventId, MsgId, OpId};
 use crate::order::Key;
-use crate::scenario::{Action, Entry};
-use crate::session::Session;
-use crate::time::Ns;
+use crate::scenario::Entry;
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, Trace};
+use crate::{Action, Ns, Session};
 
 /// Describes an event and its sends: `D: election timeout; sends vote? 2 to A, B (lost), C`.
 pub fn sentence(session: &dyn Session, id: EventId, known_until: Key) -> String {

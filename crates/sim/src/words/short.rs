@@ -2,11 +2,9 @@
 
 use super::name;
 use crate::ids::{EventId, MsgId, TimerId};
-use crate::program;
-use crate::scenario::Action;
-use crate::session::Session;
-use crate::time::Ns;
+use crate::protocol::program;
 use crate::trace::{Cause, EventKind, EventRecord};
+use crate::{Action, Ns, Session};
 
 /// The context in which an event's trigger is shown, which decides its wording.
 #[derive(Clone, Copy, PartialEq, Eq)]

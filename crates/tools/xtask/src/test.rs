@@ -470,7 +470,9 @@ fn types_stage(project: &Project) -> StageResult {
     let check =
         |folder| system::tsc(project).and_then(|mut tsc| command::run(tsc.args(["--project", folder])));
     StageResult::of_step(
-        editor::install(project).and_then(|()| check(".")).and_then(|()| check("crates/inputs/javascript/programs")),
+        editor::install(project)
+            .and_then(|()| check("."))
+            .and_then(|()| check("crates/inputs/javascript/programs")),
     )
 }
 

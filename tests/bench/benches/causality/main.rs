@@ -10,11 +10,8 @@ use std::hint::black_box;
 use std::time::Instant;
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Ns, Protocol, Run, Scenario};
 
 mod networks;
 

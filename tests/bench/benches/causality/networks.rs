@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::{Ctx, Event, Protocol};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol};
 
 const PERIOD: Ns = Ns::ms(20);
 

@@ -7,8 +7,8 @@ use lightcone_diagram::{AUTO_STATE, Flow, Frame, Layout, Scene, Space, View, aud
 use lightcone_formats::picture::{self, Screen, Size};
 use lightcone_labs::{Room, Scenes, catalog, read};
 use lightcone_protocols::all;
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use crate::course::beats;
 use crate::runs::moments;
@@ -18,7 +18,8 @@ pub fn pictures(nth: usize, take: &mut dyn FnMut(Picture)) {
     let view = View { state: Some(vec![AUTO_STATE.to_owned()]), ..View::default() };
     for (name, session, now) in moments(nth) {
         let session = &*session;
-        let own = session.simulation().illustration_kind().map(|kind| kind.name()).filter(|&kind| kind != "cut");
+        let own =
+            session.simulation().illustration_kind().map(|kind| kind.name()).filter(|&kind| kind != "cut");
         let logs = has_logs(session).then_some("logs");
         for kind in ["cluster", "table", "cut"].into_iter().chain(own).chain(logs) {
             draw(&name, session, (kind, &view), now, take);

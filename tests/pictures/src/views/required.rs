@@ -2,17 +2,20 @@
 
 use lightcone_diagram::focus::{find, split_remark};
 use lightcone_diagram::{Focus, View};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::Form;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::illustration::Form;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, NodeId, Session};
 
 pub fn of_view(session: &dyn Session, kind: &str, view: &View, now: Key) -> Vec<String> {
     let trace = session.trace();
     let mut texts = match kind {
-        "table" => return Vec::from_iter(trace.last_event(now).map(|id| lightcone_sim::words::sentence(session, id, now))),
+        "table" => {
+            return Vec::from_iter(
+                trace.last_event(now).map(|id| lightcone_sim::words::sentence(session, id, now)),
+            );
+        }
         "cluster" => {
             let faults = trace.nodes().iter().filter_map(|node| fault(session, node, now));
             faults.map(str::to_owned).chain(names(session)).collect()

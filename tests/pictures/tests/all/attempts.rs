@@ -3,9 +3,7 @@
 use lightcone_diagram::focus::find;
 use lightcone_labs::{Attempt, Judge, Lab, SHORT_COURSE, Scenes, StepBeat, read};
 use lightcone_protocols::all;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use rand::SeedableRng;
 use rand::seq::IteratorRandom;
 use rand_xoshiro::Xoshiro256PlusPlus;

@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 use lightcone_diagram::audit::illusions;
 use lightcone_diagram::{Class, Fold, Frame, Geometry, Layout, Scene, Space, Target, Telling, View, shapes};
 use lightcone_pictures::moments;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::story::Story;
+use lightcone_sim::{Action, NodeId, Session};
 use lightcone_test_data::{is_sample, sample_step};
 use lightcone_tests::run::run;
 

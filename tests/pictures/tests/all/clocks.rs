@@ -2,11 +2,10 @@
 
 use lightcone_diagram::{Frame, Geometry, Layout, Selected, Shape, Space, Stamps, Telling, View, by_clocks};
 use lightcone_sim::ask::{Answer, Question, Subject};
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::scenario::{ClockSpec, LinkSpec, Scenario};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::{ClockSpec, LinkSpec};
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 use lightcone_test_data::input_text;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;

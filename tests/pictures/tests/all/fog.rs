@@ -4,11 +4,9 @@ use lightcone_diagram::{AUTO_STATE, Geometry, Scene, shapes};
 use lightcone_formats::picture::Screen;
 use lightcone_pictures::moments;
 use lightcone_sim::ask::{Knowledge, Question, WholeRun};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use lightcone_tests::run::run;
 
 fn scene(session: &dyn Session, viewer: Option<NodeId>, now: Key, shows_story: bool) -> Scene {

@@ -7,7 +7,7 @@ use lightcone_formats::picture::Screen;
 use lightcone_labs::{Lab, Scenes, StepBeat, catalog, read};
 use lightcone_lectures::deck::{Pace, moments};
 use lightcone_protocols::all;
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 use lightcone_test_data::sample;
 
 use crate::moves::{board, end, play, words};

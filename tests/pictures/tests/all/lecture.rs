@@ -3,8 +3,8 @@
 use lightcone_diagram::audit::illusions;
 use lightcone_diagram::{AUTO_STATE, Fold, Frame, Layout, Scene, Space, Telling, View, shapes};
 use lightcone_formats::link::from_fragment;
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 use lightcone_tests::run::run;
 

@@ -3,8 +3,7 @@
 use lightcone_diagram::{Flow, Geometry, shapes};
 use lightcone_labs::{Lab, Room, Scene, Scenes, StepBeat, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 
 const HEAD: &str = r#"+++
 format = 2

@@ -2,9 +2,8 @@
 
 use lightcone_diagram::{Focus, Frame, Geometry, Layout, Scene, Shape, Space, Telling, View, focus};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 use lightcone_test_data::input_text;
 
 pub fn play(text: &str) -> Box<dyn Session> {

@@ -6,11 +6,11 @@ use lightcone_diagram::{
     Frame, Geometry, Layout, Scene, Selected, Space, Stamps, Target, Telling, View, shapes,
 };
 use lightcone_pictures::{moments, sketch};
+use lightcone_sim::Session;
 use lightcone_sim::ask::Question;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::{self, LoggedEvent, Recording};
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 use lightcone_sim::trace::Trace;
 use lightcone_tests::run::run;

@@ -7,11 +7,9 @@ use lightcone_formats::slides::Slide;
 use lightcone_lectures::deck::{Pace, SlideMaker, event_title, moments};
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Form;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Ns, Scenario, Session};
 use lightcone_test_data::sample_step;
 
 fn story_screen() -> Screen {

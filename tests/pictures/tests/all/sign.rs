@@ -3,10 +3,8 @@
 use lightcone_formats::picture::{Screen, Size};
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::rules::{self, VARIANT};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Session};
 
 fn start(entry: &ProtocolEntry, variant: &str) -> Option<Box<dyn Session>> {
     let mut scenario = (entry.scenario)(None);
@@ -35,7 +33,9 @@ fn every_variant_has_a_sign_unless_it_is_a_sound_design() {
 
 #[test]
 fn a_variant_keeps_its_sign_over_connections() {
-    for (protocol, variant) in [("raft", "vote-without-log-check"), ("paxos", "ignore-accepted"), ("2pc", "decide-alone")] {
+    for (protocol, variant) in
+        [("raft", "vote-without-log-check"), ("paxos", "ignore-accepted"), ("2pc", "decide-alone")]
+    {
         let entry = find(protocol).unwrap();
         let plain = start(entry, variant).unwrap();
         let mut scenario = plain.scenario().clone();

@@ -5,9 +5,7 @@ use std::path::Path;
 use std::{env, fs};
 
 use lightcone_protocols::all;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::skipped;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario, skipped};
 use lightcone_story::{A, trouble, with};
 use lightcone_tests::run::run;
 

@@ -4,8 +4,8 @@ use lightcone_diagram::focus::find;
 use lightcone_diagram::{Frame, Geometry, Theme, shapes, svg_between};
 use lightcone_labs::{Lab, Room, Scene, Scenes, StepBeat, read};
 use lightcone_protocols::all;
+use lightcone_sim::Ns;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
 
 /// A lab about Raft's first election. Its second step keeps the picture.
 fn lab(look: &str, answer: &str) -> Lab {

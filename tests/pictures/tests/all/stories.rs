@@ -4,13 +4,11 @@ use std::collections::BTreeSet;
 
 use lightcone_diagram::{Fold, Frame, Layout, Scene, Space, Target, Telling, View, shapes};
 use lightcone_pictures::moments;
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 use lightcone_test_data::{is_sample, sample_step};
 use lightcone_tests::run::begin;
 

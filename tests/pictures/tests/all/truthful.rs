@@ -7,10 +7,8 @@ use lightcone_formats::link::quiet;
 use lightcone_labs::{Scenes, catalog, read};
 use lightcone_pictures::lab_pictures;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Session};
 use lightcone_tests::run::begin;
 
 const SPACE: Space = Space { along_px: 1260.0, across_px: 480.0, px_per_s: 2_400.0 };

@@ -5,14 +5,13 @@ use std::collections::BTreeMap;
 use lightcone_formats::link::{from_fragment, quiet};
 use lightcone_protocols::{all, find};
 use lightcone_sim::ask::{Answer, LaneAnswer, Question, Subject};
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Condition, Session};
+use lightcone_sim::protocol::program;
+use lightcone_sim::session::Condition;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Trace};
-use lightcone_sim::{program, words};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session, words};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::run;
 

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_exercises::{Blank, Exercise, Form, sheet};
 use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
+use lightcone_exercises::{Blank, Exercise, Form, sheet};
 use lightcone_labs::StepBeat;
 use lightcone_web::base::dom;
 use lightcone_web::base::hooks::media::{NARROW, use_media};

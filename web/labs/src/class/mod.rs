@@ -16,8 +16,8 @@ mod writing;
 use std::cell::RefCell;
 
 use gloo::utils::window;
-use lightcone_exercises::{Assignment, HandIn, Practice, Upload};
-use lightcone_labs::StepBeat;
+use lightcone_exercises::{Assignment, HandIn, Upload};
+use lightcone_labs::{Practice, StepBeat};
 use lightcone_web::base::dom;
 use lightcone_web::base::lazy::{self, Lazy};
 use lightcone_web::routes::lab::place::Place;

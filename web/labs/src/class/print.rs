@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 use gloo::file::Blob;
-use lightcone_exercises::{AnyExercise, Practice, sheet};
+use lightcone_exercises::{AnyExercise, sheet};
+use lightcone_labs::Practice;
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::state::code;

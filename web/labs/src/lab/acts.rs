@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use lightcone_labs::{Choice, Scenes};
 use lightcone_lectures::scene_document;
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use lightcone_web::routes::lab::stage;
 use lightcone_web::state::actions::Actions;
 use lightcone_web::state::code;

@@ -2,7 +2,7 @@
 
 use gloo::utils::document;
 use lightcone_formats::link::Document;
-use lightcone_labs::{NewTerms, Inline, SHORT_COURSE, StepBeat, Summary, explained, linked};
+use lightcone_labs::{Inline, NewTerms, SHORT_COURSE, StepBeat, Summary, explained, linked};
 use lightcone_lectures::Beat;
 use lightcone_web::base::hooks::media::{NARROW, use_media};
 use lightcone_web::base::icons::{Sign, icon};

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use lightcone_exercises::MAX_EVENTS;
 use lightcone_labs::{Judge, Lab, Task, continued};
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use lightcone_web::state::code;
 use lightcone_web::state::run::Run;
 

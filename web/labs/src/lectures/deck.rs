@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use lightcone_lectures::{Beat, Item, Lecture};
 use lightcone_protocols::{chunk, find};
-use lightcone_sim::recorded;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::{ProtocolEntry, recorded};
 use lightcone_web::state::code;
 
 use crate::base::course::{self, LoadedLab, describe_refusal};

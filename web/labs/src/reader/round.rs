@@ -1,7 +1,7 @@
 //! Draws the questions of a round, and records the reader's answers.
 
 use lightcone_exercises::question::{case_of, cases};
-use lightcone_exercises::{Practice, Topic};
+use lightcone_labs::{Practice, Topic};
 use lightcone_web::state::storage::Store;
 use serde::{Deserialize, Serialize};
 

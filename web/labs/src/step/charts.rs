@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use lightcone_diagram::chart::Cause;
 use lightcone_labs::{Step, StepBeat, StepChart};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::lazy::Lazy;
 use lightcone_web::render::chart::{CHART, LiveChartProps, Playhead};

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::cmp::Reverse;
 
 use lightcone_labs::{Block, Inline, Step, Target, Term};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::routes::lab::place::Place;
 use yew::prelude::*;

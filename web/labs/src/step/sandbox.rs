@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_lectures::Beat;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_web::base::hooks::store::{use_store, use_store_by};
 use lightcone_web::base::store::Store;
 use lightcone_web::player::{self, Beats, Player};

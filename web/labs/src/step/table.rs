@@ -6,7 +6,7 @@ use std::rc::Rc;
 use gloo::timers::callback::Timeout;
 use lightcone_diagram::chart::Cause;
 use lightcone_labs::{Cell, Table as Contents};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use lightcone_web::render::chart::PlotView;
 use lightcone_web::state::code;
 use yew::prelude::*;

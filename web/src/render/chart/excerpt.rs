@@ -4,8 +4,7 @@ use gloo::timers::future::TimeoutFuture;
 use lightcone_diagram::chart::Cause;
 use lightcone_measure::Stretch;
 use lightcone_sim::measured::Measured;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 
 use crate::base::dom;
 use crate::render::chart::live::{PORTION, SLICE_MS};

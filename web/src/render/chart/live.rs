@@ -8,7 +8,7 @@ use lightcone_diagram::MIN_TEXT_PX;
 use lightcone_diagram::chart::{Cause, Plot};
 use lightcone_measure::{Chart, Job};
 use lightcone_protocols::chunk;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

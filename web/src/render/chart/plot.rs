@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use lightcone_diagram::MIN_TEXT_PX;
-use lightcone_diagram::chart::{Cause, PlotLayout, Plot, Point, Size, PlacedPoint};
-use lightcone_sim::time::Ns;
+use lightcone_diagram::chart::{Cause, PlacedPoint, Plot, PlotLayout, Point, Size};
+use lightcone_sim::Ns;
 use web_sys::Element;
 use yew::prelude::*;
 

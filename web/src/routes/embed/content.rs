@@ -3,7 +3,7 @@
 use lightcone_diagram::MIN_TEXT_PX;
 use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::base::fetch::lab_text;
 use crate::routes::embed::lesson::{LESSON, Lesson};

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use serde_json::Value;
 use yew::prelude::*;
 

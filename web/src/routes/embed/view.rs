@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use lightcone_diagram::Caption;
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::base::dom::{self, window_size};

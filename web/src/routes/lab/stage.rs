@@ -5,9 +5,10 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Attempt, Choice, Lab, Scene, Scenes, Selection, Step, StepBeat, continued, right};
 use lightcone_lectures::scene_document;
 use lightcone_protocols::find;
+use lightcone_sim::Scenario;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Entry, Scenario};
+use lightcone_sim::scenario::Entry;
 use serde_json::{Map, Value};
 
 use crate::state::code;

@@ -1,8 +1,8 @@
 //! The welcome's runs: one write to three Raft servers, undisturbed or with one fault.
 
 use lightcone_formats::link::Document;
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use serde_json::json;
 
 use crate::state::link;
@@ -92,7 +92,7 @@ impl Trial {
 
 #[cfg(test)]
 mod tests {
-    use lightcone_sim::landmarks::Landmark;
+    use lightcone_sim::trace::landmarks::Landmark;
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;

@@ -4,9 +4,8 @@ use std::rc::Rc;
 
 use lightcone_diagram::{BothEndings, Flow, Scene, View};
 use lightcone_sim::ask::{Endings, patch_between};
-use lightcone_sim::rules;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, Ns, Scenario, rules};
 use serde_json::Value;
 use yew::prelude::*;
 

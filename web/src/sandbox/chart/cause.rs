@@ -4,8 +4,7 @@ use lightcone_diagram::Focus;
 use lightcone_diagram::chart::Cause;
 use lightcone_formats::link::Document;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 
 use crate::state::actions::Actions;
 use crate::state::doc::OpenDocument;

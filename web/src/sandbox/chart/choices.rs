@@ -1,9 +1,8 @@
 //! The quantities that can be plotted, the parameters that can be swept, and the charts' short names in links.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Scenario, WorkloadMode};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::{Ns, Scenario, Session};
 use serde_json::{Value, json};
 
 use crate::state::run::{fitted, protocol};
@@ -34,7 +33,11 @@ pub fn plots(session: &dyn Session) -> Vec<(String, String)> {
         PLOTS.iter().map(|plot| (plot.0.to_owned(), plot.1.to_owned())).collect();
     let trace = session.trace();
     let moments = [Key::end_of(Ns::ZERO), Key::end_of(trace.reached())];
-    for gauge in trace.nodes().iter().flat_map(|node| moments.map(|now| session.simulation().gauges(node, now))).flatten()
+    for gauge in trace
+        .nodes()
+        .iter()
+        .flat_map(|node| moments.map(|now| session.simulation().gauges(node, now)))
+        .flatten()
     {
         if all.iter().all(|(name, _)| name != gauge.name) {
             all.push((gauge.name.to_owned(), format!("Gauge: {}", gauge.name)));

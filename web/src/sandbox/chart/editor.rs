@@ -1,6 +1,6 @@
 //! The controls above a chart: what it plots, in which form, and what it sweeps.
 
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use serde_json::{Value, json};
 use yew::prelude::*;
 

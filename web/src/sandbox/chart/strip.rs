@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use lightcone_measure::{Chart, Kind};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Scenario, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::{Ns, Scenario};
 use serde_json::Value;
 use yew::prelude::*;
 

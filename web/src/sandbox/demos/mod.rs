@@ -5,7 +5,7 @@
 pub mod files;
 mod list;
 
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use yew::prelude::*;
 
 use self::list::List;
@@ -18,8 +18,7 @@ use crate::state::actions::{Actions, Pop};
 /// False where the page cannot fetch the files, or an author has chosen the run.
 pub fn are_offered(actions: &Actions, scenario: &Scenario) -> bool {
     let has_site = !dom::is_saved_file() && at_hand().is_none();
-    let is_chosen =
-        actions.config.is_hosted || actions.config.arranges_views || scenario.puzzle.is_some();
+    let is_chosen = actions.config.is_hosted || actions.config.arranges_views || scenario.puzzle.is_some();
     has_site && !is_chosen && scenario.features().has_protocol
 }
 

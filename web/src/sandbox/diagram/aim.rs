@@ -4,10 +4,9 @@
 use std::rc::Rc;
 
 use lightcone_diagram::clock_error;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Condition;
+use lightcone_sim::{Action, NodeId};
 use yew::prelude::*;
 
 use crate::base::dom;

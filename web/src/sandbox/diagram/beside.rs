@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_diagram::differences::{Differences, Stretch, Texts};
 use lightcone_diagram::overlay::RunPair;
 use lightcone_diagram::slower::slower;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use yew::prelude::*;
 
 use crate::base::hooks::store::{Handle, use_own_store};

@@ -2,11 +2,10 @@
 
 use lightcone_diagram::{Flow, Layout, Target};
 use lightcone_moves::Gesture;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, Trace};
+use lightcone_sim::{NodeId, Ns, Session};
 use web_sys::Element;
 use yew::prelude::*;
 

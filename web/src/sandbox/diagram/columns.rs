@@ -5,8 +5,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_diagram::{Column, Flow, Fold, Layout, Telling};
+use lightcone_sim::Nodes;
 use lightcone_sim::ask::{Question, Subject};
-use lightcone_sim::ids::Nodes;
 use lightcone_sim::order::Key;
 use wasm_bindgen::JsCast;
 use web_sys::Element;

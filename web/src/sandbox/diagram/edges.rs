@@ -1,8 +1,8 @@
 //! Changes the start or the end of a script entry that is dragged. The start never passes the end.
 
 use lightcone_sim::ids::EntryId;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, Ns, Scenario};
 
 pub fn find(scenario: &Scenario, id: EntryId) -> Option<&Entry> {
     scenario.script.iter().find(|entry| entry.id == id)

@@ -1,12 +1,11 @@
 //! The item being dragged in the diagram, and a preview of what dropping it would do.
 
 use lightcone_diagram::{Layout, Target};
-use lightcone_sim::ids::{EntryId, MsgId, NodeId};
+use lightcone_sim::ids::{EntryId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::trace::Cause;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::sandbox::diagram::edges::{find, moved, with_end, with_start};
 use crate::state::doc::{Editing, Intervention};

@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use lightcone_diagram::text::width;
 use lightcone_diagram::{Class, Flow, Layer, Layout, Shape, Target};
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::session::PendingItem;
+use lightcone_sim::{Action, NodeId, Session};
 use yew::prelude::*;
 
 use crate::base::hooks::media::matches;

@@ -1,8 +1,7 @@
 //! The menu that changes the load from the playhead on.
 
-use lightcone_sim::decimal;
-use lightcone_sim::scenario::{Action, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::{Action, Ns, decimal};
 use yew::prelude::*;
 
 use crate::base::dom;

@@ -3,11 +3,10 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document;
-use lightcone_diagram::{Flow, Layout, Selected, Direction};
+use lightcone_diagram::{Direction, Flow, Layout, Selected};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Ns, Session};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use lightcone_sim::ask::Question;
-use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Hazard;
-use lightcone_sim::scenario::{Action, Entry, How, Scenario};
-use lightcone_sim::session::{Condition, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Hazard;
+use lightcone_sim::scenario::{Entry, How};
+use lightcone_sim::session::Condition;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use yew::prelude::*;
 
 use crate::base::dom;

@@ -1,6 +1,7 @@
 //! Bundles the diagram's menus into one lazily loaded chunk.
 
-use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EntryId;
 use yew::prelude::*;
 
 use crate::base::lazy;

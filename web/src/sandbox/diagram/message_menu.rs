@@ -3,9 +3,9 @@
 use lightcone_moves::Fault;
 use lightcone_sim::ask::{Question, Subject};
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::scenario::{Action, Words};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Words;
 use lightcone_sim::words::Names;
+use lightcone_sim::{Action, Ns};
 use yew::prelude::*;
 
 use crate::base::dom;

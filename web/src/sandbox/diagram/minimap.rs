@@ -2,8 +2,8 @@
 
 use gloo::events::EventListener;
 use lightcone_diagram::{Flow, strip};
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use web_sys::{Element, HtmlCanvasElement, HtmlInputElement};
 use yew::prelude::*;
 

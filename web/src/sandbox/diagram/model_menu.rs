@@ -1,12 +1,11 @@
 //! Additional menu items: clock faults, slow steps, slow disks and Byzantine behaviour for nodes, and field rewriting
 //! for messages.
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, How, offers};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::{How, offers};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::overlay::{CSS, Overlay, Side, RunPair};
+use lightcone_diagram::overlay::{CSS, Overlay, RunPair, Side};
 use lightcone_diagram::{Flow, Frame, Layer as LayerData, Layout, Scene, Space, Target, TimeScale, View};
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -3,13 +3,12 @@
 use gloo::timers::callback::Timeout;
 use lightcone_diagram::{Flow, Frame, Layout, Scene, Selected, Stamps, Target, View};
 use lightcone_sim::ask::Question;
-use lightcone_sim::cone::Cone;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::causality::cone::Cone;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{Cause, Trace};
+use lightcone_sim::{NodeId, Session};
 use yew::prelude::*;
 
 use crate::base::dom;

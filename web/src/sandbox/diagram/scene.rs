@@ -2,10 +2,8 @@
 
 use js_sys::{Function, JSON, Reflect};
 use lightcone_diagram::{Flow, Focus, Layout, Space, View};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

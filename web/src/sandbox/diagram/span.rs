@@ -2,9 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::dom;

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use lightcone_diagram::Flow;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent, SvgElement, TouchEvent, WheelEvent};
 use yew::prelude::*;

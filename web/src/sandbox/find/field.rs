@@ -1,7 +1,7 @@
 //! The search field.
 
+use lightcone_sim::Session;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use super::{FIND, Find};

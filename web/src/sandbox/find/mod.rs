@@ -8,9 +8,9 @@ mod pad;
 mod request;
 mod results;
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use self::marks::{Marks, MarksProps};

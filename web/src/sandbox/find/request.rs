@@ -3,8 +3,7 @@
 use lightcone_diagram::critical::{CriticalPath, Share, critical_path};
 use lightcone_diagram::text::brief;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 use yew::prelude::*;
 
 use crate::state::actions::use_actions;

@@ -5,8 +5,7 @@ use std::rc::Rc;
 use lightcone_diagram::search::{BadQuery, Index, Query};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 use yew::prelude::*;
 
 use super::light;

@@ -4,8 +4,8 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 use gloo::render::{AnimationFrame, request_animation_frame};
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::base::hooks::latest::use_latest;

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use lightcone_formats::import::{self, BadTrace, ImportedRun, ExternalTrace, Recorded};
+use lightcone_formats::import::{self, BadTrace, ExternalTrace, ImportedRun, Recorded};
 use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;

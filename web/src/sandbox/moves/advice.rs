@@ -6,7 +6,7 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use lightcone_moves::{BadMoves, offers};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

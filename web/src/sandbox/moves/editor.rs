@@ -3,8 +3,8 @@
 use gloo::timers::callback::Timeout;
 use lightcone_moves::{BadMoves, check, has_random_delays, line_of_move, tidy, with_random_delays, write};
 use lightcone_protocols::chunk;
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

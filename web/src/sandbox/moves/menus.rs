@@ -1,12 +1,12 @@
 //! The menus that fire a timer, and that decide the fate of messages.
 
 use lightcone_moves::{Fate, Fault, Gesture};
-use lightcone_sim::ids::{MsgId, NodeId, TimerId};
+use lightcone_sim::ids::{MsgId, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Words};
-use lightcone_sim::session::{PendingItem, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Words;
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::words::Names;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

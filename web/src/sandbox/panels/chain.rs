@@ -1,10 +1,8 @@
 //! The chain of causes that led to an event.
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Cause;
-use lightcone_sim::why;
+use lightcone_sim::{Scenario, Session, why};
 use yew::prelude::*;
 
 use crate::state::actions::Actions;

@@ -1,9 +1,9 @@
 //! The monitored invariants and their violations.
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use crate::base::icons::{Sign, icon};

@@ -2,10 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::decimal;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, decimal};
 use yew::prelude::*;
 
 use crate::base::dom;

@@ -6,10 +6,9 @@ use lightcone_diagram::critical::request_of;
 use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{EventExplanation, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::EventExplanation;
 use lightcone_sim::trace::{Cause, EventRecord, FateKind, Trace};
+use lightcone_sim::{Action, Ns, Scenario, Session};
 use yew::prelude::*;
 
 use crate::base::hooks::store::Handle;
@@ -255,7 +254,12 @@ fn consequences(
             (_, false) => "never fires".to_owned(),
         };
         let pick = if over == 0 { Pick::Event(id) } else { Pick::Event(event) };
-        Some((timer.to_string(), pick, format!("timer: {}", session.simulation().timer(timer).unwrap_or_default()), fate))
+        Some((
+            timer.to_string(),
+            pick,
+            format!("timer: {}", session.simulation().timer(timer).unwrap_or_default()),
+            fate,
+        ))
     });
     let row = |(key, pick, what, fate): (String, Pick, String, String)| {
         html! {

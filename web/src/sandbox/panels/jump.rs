@@ -1,10 +1,11 @@
 //! The jump menu: moves the playhead to the next leader, violation, fault, loss or answer, to the next event of a node,
 //! or to the first moment at which a field of a node's state has a value.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::landmarks::Landmark;
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::trace::landmarks::Landmark;
 use yew::prelude::*;
 
 use crate::base::hooks::store::Handle;

@@ -2,10 +2,10 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::scenario::postpone::postponements;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, MessageRecord, Trace};
+use lightcone_sim::{Action, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

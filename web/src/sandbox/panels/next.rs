@@ -4,9 +4,8 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Pending, PendingItem};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

@@ -1,10 +1,11 @@
 //! Every node's state at the playhead, and what the last step changed in it.
 
 use lightcone_diagram::clock_words;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogItem, View};
-use lightcone_sim::session::{Condition, Session};
+use lightcone_sim::session::Condition;
+use lightcone_sim::{NodeId, Session};
 use yew::prelude::*;
 
 use crate::base::icons::{Sign, icon};

@@ -2,11 +2,10 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Status;
-use lightcone_sim::scenario::{Action, Place, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Place;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

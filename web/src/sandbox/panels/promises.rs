@@ -1,9 +1,7 @@
 //! Explains which of a protocol's promises do not apply, given the faults in a run.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::{Guarantee, Hazards, Promise, Promises};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::{Guarantee, Hazards, Promise, Promises};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::lazy;
@@ -24,7 +22,8 @@ pub struct Violated {
 fn excuse_html(violated: &Violated) -> Html {
     let session = violated.run.session();
     let text = session
-        .simulation().promises()
+        .simulation()
+        .promises()
         .and_then(|promises| of_invariant(&promises, session.scenario(), violated.invariant, violated.at));
     html! { <p class="excuse" hidden={text.is_none()}>{ text.unwrap_or_default() }</p> }
 }
@@ -91,7 +90,7 @@ fn stays_down(scenario: &Scenario) -> Option<NodeId> {
 #[cfg(test)]
 mod tests {
     use lightcone_sim::ids::EntryId;
-    use lightcone_sim::promise::Hazard;
+    use lightcone_sim::protocol::promise::Hazard;
     use lightcone_sim::scenario::Entry;
     use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::scenario::postpone::postponements;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::is_sketch;
 use yew::prelude::*;
 

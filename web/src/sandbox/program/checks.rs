@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use lightcone_exercises::program::{CHECK_WORK, Check, Outcome, Problem, Report};
 use lightcone_hunt::FixedParts;
-use lightcone_sim::program;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
+use lightcone_sim::protocol::program;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use lightcone_exercises::program::Problem;
-use lightcone_sim::program::{self, SOURCE};
+use lightcone_sim::protocol::program::{self, SOURCE};
 use yew::prelude::*;
 
 use super::stored::{family, keep_problem, problem_of, saved_exercise};

@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use lightcone_exercises::program::Problem;
 use lightcone_formats::link::Document;
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::program;
+use lightcone_sim::protocol::program;
 use lightcone_sim::rules::Mark;
-use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use super::code::Code;

@@ -5,9 +5,8 @@ use std::rc::Rc;
 use lightcone_exercises::program::{Cause, Failed, find_cause, find_evidence};
 use lightcone_formats::evidence::Evidence;
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::program;
+use lightcone_sim::{Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

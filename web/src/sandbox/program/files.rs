@@ -5,7 +5,7 @@ use std::rc::Rc;
 use gloo::file::Blob;
 use lightcone_exercises::program::{NAMES, Problem};
 use lightcone_protocols::javascript::for_maelstrom;
-use lightcone_sim::program;
+use lightcone_sim::protocol::program;
 use yew::prelude::*;
 
 use super::draft::Draft;

@@ -3,7 +3,7 @@
 use lightcone_exercises::Assignment;
 use lightcone_exercises::program::Problem;
 use lightcone_formats::link::Document;
-use lightcone_sim::program;
+use lightcone_sim::protocol::program;
 use serde::{Deserialize, Serialize};
 
 use crate::state::opening::Opening;

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use lightcone_exercises::program::Problem;
-use lightcone_sim::program;
+use lightcone_sim::protocol::program;
 use yew::prelude::*;
 
 use crate::base::dom;

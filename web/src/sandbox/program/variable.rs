@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 use lightcone_protocols::javascript::last_change;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use yew::prelude::*;
 
 use crate::base::hooks::store::{use_store, use_store_by};

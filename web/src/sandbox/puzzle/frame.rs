@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use lightcone_exercises::Assignment;
 use lightcone_exercises::puzzle::{Puzzle, Referee, Rung, Verdict, key};
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
 use super::attempts::{self, Attempt};

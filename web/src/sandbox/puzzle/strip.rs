@@ -1,7 +1,6 @@
 //! The strip below a puzzle's diagram. It introduces the puzzle, and then gives hints, a broken rule or the success.
 
-use lightcone_sim::rules;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{Scenario, rules};
 use yew::prelude::*;
 
 use super::frame::{Game, Play};

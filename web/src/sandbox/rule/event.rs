@@ -1,6 +1,7 @@
 //! Chooses the event whose executed lines are highlighted, in the pseudocode card and in the editor of a program.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use yew::prelude::*;
 
 use crate::base::hooks::store::use_store;

@@ -59,7 +59,8 @@ pub(super) fn switching(actions: &Actions, variant: Option<String>) -> Callback<
         // When all rules are switched back on, restore the original variant if it lacks no rule. A lab recognises its
         // run by the parameters exactly as its author wrote them.
         let original = rules::variant(&doc.origin);
-        let is_sound = !original.is_empty() && doc.run.session().simulation().missing_rule(original).is_none();
+        let is_sound =
+            !original.is_empty() && doc.run.session().simulation().missing_rule(original).is_none();
 
         let mut scenario = (*doc.scenario).clone();
         match variant.as_deref().or(is_sound.then_some(original)) {

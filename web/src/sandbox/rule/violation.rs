@@ -6,9 +6,8 @@ use std::rc::Rc;
 
 use lightcone_hunt::{FixedParts, judge_history};
 use lightcone_sim::order::Key;
-use lightcone_sim::rules;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::validate::is_common_param;
+use lightcone_sim::{Scenario, rules};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

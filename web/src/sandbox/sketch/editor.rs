@@ -2,12 +2,13 @@
 
 use gloo::timers::callback::Timeout;
 use lightcone_diagram::Stamps;
+use lightcone_sim::Action;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::STEP;
-use lightcone_sim::scenario::Action;
 use lightcone_sketch::{
-    EditedText, Point, Sketch, Time, Tool, add_node, choose_diagram, diagrams, draw, scenario, set_clocks, text_of,
+    EditedText, Point, Sketch, Time, Tool, add_node, choose_diagram, diagrams, draw, scenario, set_clocks,
+    text_of,
 };
 use yew::prelude::*;
 

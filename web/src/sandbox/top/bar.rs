@@ -4,9 +4,8 @@ use std::rc::Rc;
 
 use lightcone_protocols::{all, reference};
 use lightcone_sim::recorded::{is_recorded, is_sketch};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::Narration;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use yew::prelude::*;
 
 use crate::base::dom;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::illustration::Kind;
+use lightcone_sim::protocol::illustration::Kind;
 use lightcone_sim::recorded::is_sketch;
 use yew::prelude::*;
 

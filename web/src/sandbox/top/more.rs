@@ -59,7 +59,7 @@ pub fn more(More { actions, doc, preferences, is_slim }: &More) -> Html {
         let actions = actions.clone();
         Callback::from(move |_| crate::sandbox::sketch::open_blank(&actions))
     };
-    let program = actions.open.reform(|_| Opening::Link(lightcone_sim::program::NAME.to_owned()));
+    let program = actions.open.reform(|_| Opening::Link(lightcone_sim::protocol::program::NAME.to_owned()));
     let oncharts = {
         let actions = actions.clone();
         Callback::from(move |_| {

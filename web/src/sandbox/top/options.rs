@@ -2,7 +2,7 @@
 
 use lightcone_diagram::groups::{Group, groups};
 use lightcone_diagram::{Flow, Stamps, lane_order};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use yew::prelude::*;
 
 use crate::base::dom;

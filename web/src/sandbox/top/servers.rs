@@ -1,8 +1,7 @@
 //! The menu *Servers*.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{NodeId, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

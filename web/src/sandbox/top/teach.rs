@@ -7,8 +7,8 @@ use lightcone_formats::link::Document;
 use lightcone_labs::lessons;
 use lightcone_lectures::{Content, Item};
 use lightcone_protocols::chunk;
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use std::sync::OnceLock;
 
-use lightcone_protocols::{all, find};
 use lightcone_labs::search::{Hit, Index, Target};
+use lightcone_protocols::{all, find};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! Lists the practice, terms, labs, demos, protocols and sections of the manual that a search finds.
 
 use lightcone_labs::glossary;
-use lightcone_labs::search::has_all_words;
 use lightcone_labs::search::Target;
+use lightcone_labs::search::has_all_words;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;

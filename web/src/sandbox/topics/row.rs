@@ -3,9 +3,9 @@
 use gloo::utils::window;
 use lightcone_formats::link::{Document, moves_fragment};
 use lightcone_labs::Practice;
-use lightcone_protocols::{chunk, find};
 use lightcone_labs::search::{Hit, Target, practice_topics};
-use lightcone_sim::scenario::Scenario;
+use lightcone_protocols::{chunk, find};
+use lightcone_sim::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

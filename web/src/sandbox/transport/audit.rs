@@ -6,10 +6,10 @@ use std::rc::Rc;
 use gloo::timers::future::TimeoutFuture;
 use lightcone_check::Model;
 use lightcone_hunt::{Failure, Unserved, judge_history, unserved};
+use lightcone_sim::Ns;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Guarantee;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Guarantee;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The always-visible caption that describes the latest event.
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::render::layer::use_held;

@@ -1,7 +1,7 @@
 //! The status below the diagram.
 
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use crate::base::icons::{Sign, icon};

@@ -7,9 +7,8 @@ pub mod progress;
 mod sections;
 pub mod verbs;
 
-use lightcone_sim::decimal;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, decimal};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! The buttons that change the run at the playhead.
 
 use lightcone_moves::Fault;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::{Action, NodeId, Scenario};
 use yew::prelude::*;
 
 use crate::base::hooks::store::{use_store, use_store_by};

@@ -1,9 +1,9 @@
 //! The nodes at the playhead, and the messages that move between them.
 
 use lightcone_diagram::{Frame, Geometry, Layer as LayerData, View, cluster};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::{Condition, Pending, PendingItem, Session};
+use lightcone_sim::session::{Condition, Pending, PendingItem};
+use lightcone_sim::{NodeId, Session};
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The run as a cut, a ring, a tree, a grid, intervals or tiers, at the playhead.
 
 use lightcone_diagram::{Target, View, illustrate};
-use lightcone_sim::illustration::Kind;
+use lightcone_sim::protocol::illustration::Kind;
 use yew::prelude::*;
 
 use crate::base::hooks::measure::use_size;

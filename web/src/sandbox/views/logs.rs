@@ -2,10 +2,9 @@
 
 use gloo::events::EventListener;
 use lightcone_diagram::{LogEntry, LogRow, entered, logs, longest_log};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::LogItem;
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 use web_sys::Element;
 use yew::prelude::*;
 

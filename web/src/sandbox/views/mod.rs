@@ -7,7 +7,7 @@ mod logs;
 pub mod sights;
 mod table;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use yew::prelude::*;
 
 use crate::base::hooks::store::Handle;

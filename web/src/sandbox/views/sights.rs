@@ -1,6 +1,6 @@
 //! The available views of a run, and the buttons that select one.
 
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 use yew::prelude::*;
 
 use crate::state::actions::Actions;

@@ -9,11 +9,10 @@ use gloo::utils::document;
 use lightcone_diagram::clock_words;
 use lightcone_diagram::table::{Filter, SORTS, events, is_error, sort_of};
 use lightcone_diagram::text::brief;
-use lightcone_sim::words::sentence;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::words::sentence;
+use lightcone_sim::{NodeId, Ns, Session};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -100,7 +99,8 @@ pub fn Table(props: &ViewProps) -> Html {
         html! { <tr {key} class="gap" aria-hidden="true" ~style={format!("height: {}px", rows as f64 * height)} hidden={rows == 0}><td colspan={columns} /></tr> }
     };
     let row = |place: usize| Row { place, now: here, picked }.html(&actions, doc, rows.0[place]);
-    let lasts = session.trace().order().iter().take(LOOKED_AT).any(|&id| session.spans().lasted(id).is_some());
+    let lasts =
+        session.trace().order().iter().take(LOOKED_AT).any(|&id| session.spans().lasted(id).is_some());
     let in_sight = picked.filter(|place| (first..last).contains(place));
     let active = in_sight.map(|place| format!("row-{}", rows.0[place]));
     html! {

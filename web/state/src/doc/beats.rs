@@ -1,7 +1,7 @@
 //! *Next* and *Back*, which move the playhead from beat to beat.
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 
 use crate::doc::OpenDocument;
 use crate::gesture;

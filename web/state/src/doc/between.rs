@@ -2,9 +2,10 @@
 
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::postpone::{ScriptChange, postpone, postponements};
-use lightcone_sim::scenario::{Action, Entry, Scenario, Target};
+use lightcone_sim::scenario::{Entry, Target};
 use lightcone_sim::session::PendingItem;
 use lightcone_sim::trace::{FateKind, Instant};
+use lightcone_sim::{Action, Scenario};
 
 use crate::doc::{Editing, OpenDocument};
 use crate::gesture;

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 
 use crate::doc::{History, Moment, OpenDocument};
 

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use lightcone_sim::ask::{are_related, patch_between, rule_patch};
-use lightcone_sim::rules;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, Scenario, rules};
 use serde_json::{Value, json};
 
 use crate::doc::OpenDocument;

@@ -1,13 +1,13 @@
 //! Edits that make clients call: once at a chosen server, or steadily as traffic.
 
 use lightcone_formats::link::is_quiet;
-use lightcone_sim::ids::{EventId, NodeId, OpId, OpSource};
+use lightcone_sim::ids::{EventId, OpId, OpSource};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::{Action, Entry, Scenario, WeightedOp};
+use lightcone_sim::scenario::{Entry, WeightedOp};
 use lightcone_sim::session::Condition;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventRecord, Instant, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::calls::verbs;
 use crate::doc::{Intervention, OpenDocument};

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::cone::Cone;
+use lightcone_sim::causality::cone::Cone;
 use lightcone_sim::runaway::Runaway;
 
 use crate::doc::OpenDocument;

@@ -4,10 +4,8 @@ use std::rc::Rc;
 
 use lightcone_moves::Fault;
 use lightcone_sim::order::Key;
-use lightcone_sim::rules;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::scenario::demo::DemoStop;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario, rules};
 
 use crate::doc::OpenDocument;
 
@@ -67,8 +65,7 @@ impl OpenDocument {
         let has_words = |stop: &&DemoStop| !stop.note.is_empty() || !stop.question.is_empty();
         let count = |stops: &[DemoStop]| stops.iter().filter(has_words).count();
 
-        let has_same_remarks =
-            edited.remarks.len() == self.scenario.remarks.len();
+        let has_same_remarks = edited.remarks.len() == self.scenario.remarks.len();
         if has_same_remarks && old.is_some_and(|old| count(&old.stops) > count(self.demo_stops())) {
             self.notice = Some(OUTDATED.into());
         }

@@ -3,10 +3,8 @@
 //!
 //! The rest of the page reads the fields of [`Editing`], and does not ask which kind of run it has.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario};
 use serde_json::Value;
 
 use crate::doc::{Intervention, OpenDocument};

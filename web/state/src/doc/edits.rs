@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use lightcone_moves::Puzzle;
-use lightcone_sim::cone::Cone;
-use lightcone_sim::ids::{EntryId, MsgId, NodeId};
+use lightcone_sim::causality::cone::Cone;
+use lightcone_sim::ids::{EntryId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::trace::Instant;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::doc::{Editing, Fault, Intervention, Moment, OpenDocument, Touch, between};
 use crate::run::{Run, fitted};

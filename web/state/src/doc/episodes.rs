@@ -3,8 +3,8 @@
 use std::iter::successors;
 use std::rc::Rc;
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
 use crate::doc::OpenDocument;

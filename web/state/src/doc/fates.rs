@@ -2,9 +2,8 @@
 
 use lightcone_moves::{Fate, Gesture};
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, MessageRecord};
+use lightcone_sim::{Action, Ns};
 
 use crate::doc::{Intervention, OpenDocument};
 

@@ -1,8 +1,8 @@
 //! The edits that a user can make to a run.
 
-use lightcone_sim::ids::{EntryId, MsgId, NodeId, TimerId};
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EntryId, MsgId, TimerId};
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::gesture;
 

@@ -1,8 +1,8 @@
 //! A lesson: an author's beats for one run, and notes for the presenter.
 
 use lightcone_diagram::{Focus, Ink};
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 
 use crate::doc::OpenDocument;
 

@@ -27,12 +27,11 @@ use std::rc::Rc;
 
 use implicit_clone::unsync::IString;
 use lightcone_moves::{Fate, Gesture, Puzzle};
-use lightcone_sim::cone::Cone;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::causality::cone::Cone;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::demo::Narration;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 pub use self::banners::{BannerAction, Banners, Retry, Trouble};
 use self::computing::Pending;

@@ -2,11 +2,11 @@
 
 use lightcone_moves::{Demo, Edit, Fate, Fault, Gesture, plain_entries, under_way};
 use lightcone_sim::ask::patch_between;
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::{self, VARIANT};
-use lightcone_sim::scenario::{Action, Scenario, Target};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Target;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use serde_json::Value;
 
 use crate::doc::{Intervention, OpenDocument};

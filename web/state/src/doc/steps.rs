@@ -5,10 +5,9 @@ use std::rc::Rc;
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Pending, PendingItem};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Ns, Scenario};
 
 use crate::doc::beats::Press;
 use crate::doc::{Intervention, OpenDocument};

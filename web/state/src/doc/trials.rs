@@ -1,10 +1,8 @@
 //! Finds out whether a delivery or a skew has any effect, by trying it on a copy of the run.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::doc::{Intervention, OpenDocument};
 use crate::run::{Run, protocol};
@@ -46,7 +44,10 @@ impl OpenDocument {
 
         let event = EventId { node, index: message.fate.event };
         let state = |now| {
-            (session.node(node, now).map(|state| (state.status, state.view)), session.simulation().pictures(node, now))
+            (
+                session.node(node, now).map(|state| (state.status, state.view)),
+                session.simulation().pictures(node, now),
+            )
         };
         let is_silent = session.explain(event)?.effects.is_empty() && session.headlines(event).is_empty();
         Some(is_silent && state(self.now) == state(at?))
@@ -85,9 +86,9 @@ impl OpenDocument {
         let session = self.run.session();
         let events = (1..).zip(&session.trace().lane(node)?.events);
         let mut later = events.filter(|(_, event)| event.key.instant() >= (skew.at, skew.rank));
-        if later
-            .any(|(index, event)| event.kind.is_activation() && session.simulation().reads_clock(EventId { node, index }))
-        {
+        if later.any(|(index, event)| {
+            event.kind.is_activation() && session.simulation().reads_clock(EventId { node, index })
+        }) {
             return None;
         }
 

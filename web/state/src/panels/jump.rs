@@ -1,9 +1,9 @@
 //! Finds the event to jump to, or says why there is none.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::landmarks::Landmark;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
+use lightcone_sim::trace::landmarks::Landmark;
+use lightcone_sim::{NodeId, Session};
 
 use crate::doc::OpenDocument;
 use crate::words;

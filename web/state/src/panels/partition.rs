@@ -1,11 +1,10 @@
 //! The partition editor's groups, and its sentences about the links that are cut.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Condition, Session};
+use lightcone_sim::session::Condition;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{NodeId, Scenario, Session};
 
 use crate::{gesture, words};
 

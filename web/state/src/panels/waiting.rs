@@ -2,11 +2,10 @@
 
 use std::cell::RefCell;
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Condition, Pending, PendingItem, Session};
+use lightcone_sim::session::{Condition, Pending, PendingItem};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{NodeId, Scenario, Session};
 
 use crate::{gesture, words};
 

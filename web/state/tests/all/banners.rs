@@ -1,6 +1,6 @@
 //! A banner goes when it no longer holds.
 
-use lightcone_sim::scenario::Action;
+use lightcone_sim::Action;
 use lightcone_web_state::doc::{BannerAction, DocumentAction, Intervention};
 
 use crate::reader::{B, Reader};

@@ -2,10 +2,9 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_web_state::calls::verbs;
 use lightcone_web_state::doc::{DocumentAction, Intervention, OpenDocument};
 use lightcone_web_state::link;

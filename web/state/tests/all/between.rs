@@ -1,11 +1,11 @@
 //! Edits between two events of one instant, in a timed run.
 
-use lightcone_labs::{Bound, Judge, Predicate, end};
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::promise::Hazard;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_labs::predicate::{Bound, Predicate};
+use lightcone_labs::{Judge, end};
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::protocol::promise::Hazard;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_web_state::doc::{DocumentAction, Intervention};
 use serde_json::json;
 

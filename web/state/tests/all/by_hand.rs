@@ -1,9 +1,7 @@
 //! The classic stories, played by hand.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_web_state::doc::DocumentAction;
 use serde_json::json;
 

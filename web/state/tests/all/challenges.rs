@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use lightcone_labs::{Judge, Lab, Task, catalog, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_test_data::{is_sample, sample};
 use lightcone_web_state::doc::{DocumentAction, Fault, Intervention, OpenDocument};
 use lightcone_web_state::run::Run;

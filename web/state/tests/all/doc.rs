@@ -3,11 +3,10 @@
 use std::rc::Rc;
 
 use lightcone_formats::checksum::SealVerdict;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Condition, PendingItem};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_web_state::doc::{
     BannerAction, DocumentAction, Fault, Intervention, OpenDocument, PresentingAction,
 };

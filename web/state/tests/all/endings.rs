@@ -1,9 +1,7 @@
 //! The change that *Both endings* compares, and how far it plays the two runs.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_web_state::doc::DocumentAction;
 use serde_json::Value;
 

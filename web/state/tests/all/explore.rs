@@ -2,7 +2,7 @@
 
 use lightcone_explore::Network;
 use lightcone_protocols::exploration::askable_in;
-use lightcone_sim::explored::LINEARIZABLE;
+use lightcone_sim::exploration::explored::LINEARIZABLE;
 use lightcone_web_state::doc::DocumentAction;
 use lightcone_web_state::panels::explore::form::{Form, NUMBERS, Origin, SHOWN};
 use lightcone_web_state::panels::explore::outcome::{Outcome, Over};

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use lightcone_sim::scenario::Action;
+use lightcone_sim::Action;
 use lightcone_web_state::doc::DocumentAction;
 use lightcone_web_state::link;
 

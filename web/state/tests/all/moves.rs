@@ -1,10 +1,9 @@
 //! A lecturer who improvises with moves.
 
 use lightcone_moves::{Fate, Gesture};
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_test_data::input_text;
 use lightcone_web_state::calls::verbs;
 use lightcone_web_state::doc::{DocumentAction, Fault, Intervention};

@@ -2,8 +2,7 @@
 
 use lightcone_formats::link::{Document, to_json};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 use lightcone_web_state::link;
 use lightcone_web_state::opening::{self, Opening};
 use serde_json::{Value, json};

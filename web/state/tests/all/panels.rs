@@ -1,9 +1,8 @@
 //! The proposals and sentences of the partition editor, the list of pending events and the jump menu.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::landmarks::Landmark;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::session::PendingItem;
+use lightcone_sim::trace::landmarks::Landmark;
+use lightcone_sim::{Action, NodeId};
 use lightcone_web_state::doc::{DocumentAction, OpenDocument};
 use lightcone_web_state::panels::waiting::{Conditions, waits_for};
 use lightcone_web_state::panels::{jump, partition};

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use lightcone_diagram::{Focus, Stamps};
-use lightcone_sim::illustration::Kind;
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::Kind;
 use lightcone_web_state::doc::OpenDocument;
 use lightcone_web_state::picture::Picture;
 use lightcone_web_state::run::protocol;

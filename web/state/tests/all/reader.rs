@@ -3,9 +3,8 @@
 use std::rc::Rc;
 
 use lightcone_formats::link::Document;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::session::{Condition, Pending, PendingItem};
+use lightcone_sim::{Action, NodeId};
 use lightcone_web_state::doc::{DocumentAction, Intervention, OpenDocument};
 use lightcone_web_state::run::{Clock, protocol};
 use lightcone_web_state::store::Reducer;

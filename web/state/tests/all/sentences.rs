@@ -1,9 +1,9 @@
 //! Headings, captions and answers in runs that tempt a false sentence.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ask::{Question, Subject};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use lightcone_web_state::doc::DocumentAction;
 
 use crate::reader::{Reader, assert_says};

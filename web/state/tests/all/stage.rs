@@ -3,13 +3,12 @@
 use std::rc::Rc;
 
 use lightcone_moves::Gesture;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::session::PendingItem;
 use lightcone_sim::story::Episode;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_test_data::sample;
 use lightcone_web_state::calls::verbs;
 use lightcone_web_state::doc::{DocumentAction, Intervention, OpenDocument};
@@ -74,7 +73,11 @@ fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
         assert!(calls(&quiet).is_empty() && quiet.scenario.script.is_empty(), "{address}");
 
         let buttons = verbs(&quiet.scenario).len();
-        assert_eq!(buttons == 0, entry.info.ops.is_empty() || quiet.scenario.workload.clients == 0, "{address}");
+        assert_eq!(
+            buttons == 0,
+            entry.info.ops.is_empty() || quiet.scenario.workload.clients == 0,
+            "{address}"
+        );
         for place in 0..buttons {
             let twice = call(&call(&quiet, place, A), place, A);
             assert_eq!(calls(&twice).len(), 2, "{address}");

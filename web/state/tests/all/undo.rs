@@ -1,6 +1,6 @@
 //! Undo, redo and branches.
 
-use lightcone_sim::scenario::Action;
+use lightcone_sim::Action;
 use lightcone_web_state::doc::DocumentAction;
 
 use crate::reader::{B, D, Reader};

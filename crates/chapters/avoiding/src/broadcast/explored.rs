@@ -1,8 +1,8 @@
 //! State invariants, and a small system in which a server may crash between two messages.
 
-use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Broadcast, Params};
 use crate::received::{self, ONCE, all_agree};

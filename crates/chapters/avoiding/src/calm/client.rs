@@ -2,8 +2,9 @@
 
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::View;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::program::{Fact, Op, Program};
 use super::server::Disk;

@@ -2,11 +2,10 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::digest::digest;
-use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{NodeId, Protocol};
 
 use super::program::{Fact, Program};
 use super::server::balance;

@@ -4,10 +4,10 @@ use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::protocol::{Ctx, Event, Rank, View};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::{Rank, View};
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::program::{Fact, Program};
 use super::{Calm, Msg, Name, Params, Ret, Timer};

@@ -2,9 +2,9 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::causality::stamp::version::Dot;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::stamp::version::Dot;
 use serde::{Deserialize, Serialize};
 
 use super::latest::{Cell, LatestMap};

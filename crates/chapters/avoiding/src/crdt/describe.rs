@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::readings::ms;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, call_words};
 
 use super::Crdt;

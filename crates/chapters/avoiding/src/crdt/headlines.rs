@@ -3,10 +3,10 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::readings::ms;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::causality::stamp::version::Dot;
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::stamp::version::Dot;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::data::{Change, Data, Type};
 use super::replica::{News, Replica, Update};

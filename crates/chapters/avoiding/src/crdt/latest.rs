@@ -4,8 +4,8 @@
 //! bring the key back.
 
 use ecow::EcoString;
+use lightcone_sim::causality::stamp::version::Dot;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::stamp::version::Dot;
 
 /// The latest change of a key. The derived ordering decides which of two changes wins.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

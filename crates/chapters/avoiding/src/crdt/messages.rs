@@ -4,9 +4,9 @@ use std::fmt;
 use std::str::FromStr;
 
 use ecow::EcoString;
+use lightcone_sim::causality::stamp::version::Dot;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::stamp::version::Dot;
 
 use super::replica::{News, Update};
 

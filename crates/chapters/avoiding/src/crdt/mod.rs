@@ -33,17 +33,16 @@ pub mod text;
 
 use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::causality::stamp::version::Dot;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::stamp::version::Dot;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use self::data::Data;
 use self::replica::{News, Replica, Update};
@@ -317,7 +316,7 @@ impl Protocol for Crdt {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Crdt>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {

@@ -1,7 +1,7 @@
 //! The CRDT protocol's parameters.
 
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::data::Type;

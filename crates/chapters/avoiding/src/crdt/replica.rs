@@ -1,9 +1,10 @@
 //! A replica's durable state, and its replication by states, deltas or operations.
 
 use lightcone_building_blocks::tree::TreeSet;
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::causality::stamp::version::Dot;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::stamp::version::Dot;
 
 use super::data::{Change, Data, Entry, Type};
 use super::{Clock, Form, Op, Params, Variant};

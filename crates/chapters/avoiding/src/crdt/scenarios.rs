@@ -1,10 +1,8 @@
 //! The default scenario and the examples.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use super::Crdt;
 

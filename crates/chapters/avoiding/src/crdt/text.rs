@@ -12,9 +12,9 @@
 //!   Kleppmann, *The Art of the Fugue*, 2023).
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::causality::stamp::version::Dot;
 use lightcone_sim::sorted::{Map, Set, sort};
-use lightcone_sim::stamp::version::Dot;
 
 use super::data::Type;
 

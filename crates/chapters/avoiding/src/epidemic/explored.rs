@@ -5,10 +5,9 @@ use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::digest::digest;
 use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched};
-use lightcone_sim::explored::{Broken, Explored, Milestone, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::{NodeId, Scenario};
 
 use super::{Epidemic, Params, STAYS_DELETED, Stamp, Variant};
 

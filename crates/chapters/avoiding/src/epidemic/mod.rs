@@ -18,15 +18,15 @@ mod site;
 
 use ecow::EcoString;
 use lightcone_building_blocks::{operations, params, variants};
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{self, Picture, Standing};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{self, Picture, Standing};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words};
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 pub use self::site::{Item, Site, Stamp};

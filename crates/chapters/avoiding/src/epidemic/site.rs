@@ -3,10 +3,9 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, MsgView, Rank};
+use lightcone_sim::protocol::{MsgView, Rank};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::{Direction, Epidemic, Interest, Items, Msg, Variant};
 

@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
-use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Params, Plumtree, Variant};
 use crate::received::{self, ONCE, all_agree};

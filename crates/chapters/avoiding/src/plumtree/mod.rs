@@ -18,17 +18,15 @@ mod overlay;
 mod tree;
 
 use ecow::EcoString;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
+use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::names;
 use crate::received::{self, Received};

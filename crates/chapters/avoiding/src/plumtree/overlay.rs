@@ -1,8 +1,8 @@
 //! The overlay network: each node's neighbours.
 
 use itertools::Itertools;
+use lightcone_sim::NodeId;
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
 const TRIES: u32 = 200;

@@ -1,8 +1,8 @@
 //! The tree along which the latest broadcast has spread.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::{Form, Illustration, Replay, Tone, Vertex};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::{Form, Illustration, Replay, Tone, Vertex};
 
 use super::{Msg, Plumtree};
 

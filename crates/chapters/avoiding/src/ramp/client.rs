@@ -6,9 +6,9 @@ use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::txn::items::{Items, Key};
 use lightcone_building_blocks::txn::whole::{ActionResult, Ret};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank, View};
+use lightcone_sim::protocol::{Rank, View};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{
     Algorithm, Answer, ItemRequest, Msg, Op, Params, Ramp, Request, Stamp, Timer, Variant, Version,

@@ -3,9 +3,9 @@
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::digest::digest;
 use lightcone_building_blocks::txn::items::Key;
-use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Modelled, Setting, System};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Algorithm, Params, Ramp, Stamp, State, Variant};
 

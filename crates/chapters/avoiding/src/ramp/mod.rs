@@ -33,22 +33,19 @@ use std::str::FromStr;
 
 use ecow::EcoString;
 use lightcone_building_blocks::txn::items::{Items, Key};
-use lightcone_building_blocks::txn::whole as language;
-use lightcone_building_blocks::txn::whole::{Ret, Step};
+use lightcone_building_blocks::txn::whole::{self as language, Ret, Step};
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
+use lightcone_sim::ids::{MsgId, OpId};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call};
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use self::client::Client;
 use self::server::Disk;
-
 
 #[derive(Clone, Debug)]
 pub struct Ramp {
@@ -252,7 +249,7 @@ impl Protocol for Ramp {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Ramp>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {

@@ -5,10 +5,10 @@ use std::cmp::Ordering;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::Key;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{Ctx, Rank, View};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::{Rank, View};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Answer, ItemRequest, Msg, Params, Ramp, Stamp, Variant, Version, VersionQuery};
 

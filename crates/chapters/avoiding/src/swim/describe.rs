@@ -1,9 +1,9 @@
 //! Pictures of members, and display text for messages.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::MsgView;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 
 use super::members::{Health, MemberUpdate, Members};
 use super::{Kind, Msg};

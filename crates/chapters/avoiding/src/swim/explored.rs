@@ -4,9 +4,9 @@
 //! synchronous by default.
 
 use lightcone_building_blocks::declare::numbered;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::members::Health;
 use super::{Params, Swim, Variant};
@@ -59,7 +59,7 @@ impl Modelled for Swim {
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Swim>, String> {
         let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let usual = Params::default();
-        let suspicion = if set("suspicion") == 0 { lightcone_sim::time::Ns::ZERO } else { usual.suspicion };
+        let suspicion = if set("suspicion") == 0 { lightcone_sim::Ns::ZERO } else { usual.suspicion };
         let params = Params { variant, suspicion, helpers: 1, ..usual };
         Ok(System { params, servers: set("nodes"), calls: Vec::new() })
     }

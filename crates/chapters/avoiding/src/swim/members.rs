@@ -3,9 +3,8 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::{Map, sort};
-
 
 /// The maximum number of queued updates piggybacked on one message.
 const NEWS_A_MESSAGE: usize = 6;

@@ -20,16 +20,14 @@ pub mod members;
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::{params, variants, words};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params, variants, words};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use self::members::{Health, MemberUpdate, Members, Standing};
 use crate::names;
@@ -460,7 +458,7 @@ impl Protocol for Swim {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Swim>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {

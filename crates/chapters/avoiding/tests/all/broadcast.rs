@@ -1,8 +1,7 @@
 use lightcone_avoiding::broadcast::Broadcast;
 use lightcone_avoiding::plumtree::Plumtree;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 fn say(ms: u64, text: &str) -> (Ns, Action) {

@@ -1,8 +1,5 @@
 use lightcone_avoiding::calm::Calm;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 const ONE_ANSWER: &str = "one answer";

@@ -1,14 +1,10 @@
 use lightcone_avoiding::crdt::data::Type;
 use lightcone_avoiding::crdt::replica::Replica;
 use lightcone_avoiding::crdt::{Crdt, Op, Params};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::numbers::Gauge;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::protocol::numbers::Gauge;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Nodes, Ns, Protocol, ProtocolEntry, Scenario};
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::*;
 

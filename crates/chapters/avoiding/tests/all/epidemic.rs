@@ -1,7 +1,5 @@
 use lightcone_avoiding::epidemic::Epidemic;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 /// The paper's metrics for the spread of one update.

@@ -1,9 +1,6 @@
-use lightcone_sim::Run;
 use lightcone_avoiding::gossip::Gossip;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Progress;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Run};
 use lightcone_story::*;
 
 #[test]

@@ -1,9 +1,6 @@
 use lightcone_avoiding::crdt::Crdt;
 use lightcone_avoiding::swim::Swim;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry};
 use lightcone_story::script::Script;
 use lightcone_story::*;
 

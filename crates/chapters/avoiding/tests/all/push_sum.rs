@@ -1,10 +1,7 @@
 use lightcone_avoiding::push_sum::PushSum;
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::{Cursor, Run};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Cursor, NodeId, Ns, Run, Scenario};
 use lightcone_story::*;
 
 fn estimates(run: &Run<PushSum>, at: Ns) -> Vec<f64> {

@@ -1,7 +1,6 @@
 use lightcone_avoiding::ramp::Ramp;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::clients::answers;
 use lightcone_story::*;
 

@@ -1,8 +1,6 @@
 //! Time-out, retry and redirect, for a client that has one request under way.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Protocol};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns, Protocol};
 
 use super::{Call, Calls};
 

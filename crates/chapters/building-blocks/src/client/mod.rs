@@ -7,7 +7,8 @@ mod rotation;
 
 use std::sync::Arc;
 
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
 
 pub use self::caller::{Caller, Fallback, Timeout};
 pub use self::rotation::Rotation;

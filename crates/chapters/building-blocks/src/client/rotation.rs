@@ -1,6 +1,6 @@
 //! Keeps a client that follows leader hints from cycling among the same few servers.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Map;
 
 /// The number of retries that a server gets before untried servers take priority. Two, because its first leader hint

@@ -1,9 +1,8 @@
 //! One endpoint of a connection: the transmission control block of RFC 9293 §3.3.1.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::segment::{Number, Pair, Segment};
 use crate::list::List;

@@ -3,10 +3,8 @@
 
 use std::fmt;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::layer::Layer;
-use lightcone_sim::protocol::{Ctx, Event, Protocol};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::layer::Layer;
+use lightcone_sim::{Ctx, Event, NodeId, Ns, Protocol};
 
 use super::end::{End, Phase, Refused};
 use super::segment::{Number, Pair, Segment};

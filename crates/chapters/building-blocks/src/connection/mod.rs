@@ -19,21 +19,22 @@ mod usual;
 
 use std::marker::PhantomData;
 
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
-use lightcone_sim::given::Given;
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Awaited, Ctx, Event, Info, LogView, MsgView, Parts, Pictures, Words, Protocol, Status, View, call_words};
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::layer::{Layer, LayerParams, Meaning, joined};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Awaited, Info, LogView, MsgView, Parts, Pictures, Status, View, Words, call_words,
+};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol};
 
 pub use end::End;
 pub use segment::{Number, Pair, Segment};
 use usual::MEANINGS;
 pub use usual::{Alone, ConnectionDefaults, OnRequest, Options, OrDatagrams, Settings, Transport};
-
 
 /// Runs `P` over connections or datagrams. `U` supplies the default options.
 #[derive(Debug)]
@@ -224,7 +225,13 @@ impl<P: Protocol, U: ConnectionDefaults> Pictures for Connected<P, U> {
         if host.given_up > 0 { view.field("given up", host.given_up) } else { view }
     }
 
-    fn log(&self, host: Option<&Host<P::State, P::Msg>>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
+    fn log(
+        &self,
+        host: Option<&Host<P::State, P::Msg>>,
+        disk: &P::Stable,
+        before: u64,
+        count: u64,
+    ) -> Option<LogView> {
         Parts::pictures(&self.inside).log(host.map(|host| &host.inside), disk, before, count)
     }
 
@@ -248,4 +255,3 @@ impl<P: Protocol, U: ConnectionDefaults> Pictures for Connected<P, U> {
         None
     }
 }
-

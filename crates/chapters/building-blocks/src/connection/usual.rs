@@ -3,8 +3,8 @@
 use std::fmt::Debug;
 use std::marker::PhantomData;
 
-use lightcone_sim::layer::Meaning;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
+use lightcone_sim::protocol::layer::Meaning;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,7 +1,6 @@
 //! Tracks many deadlines with a single timer, which is set for the earliest one.
 
-use lightcone_sim::protocol::{Ctx, Protocol};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Ns, Protocol};
 
 use super::chunked::Chunked;
 

@@ -1,6 +1,6 @@
 //! Exponential back-off with jitter (Brooker, "Exponential Backoff And Jitter", 2015).
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use serde::Deserialize;
 
 /// The part of a back-off pause that is random.

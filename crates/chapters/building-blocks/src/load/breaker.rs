@@ -1,7 +1,7 @@
 //! A circuit breaker (Nygard, *Release It!*, 2007): after some failures in a row, calls fail at once. Now and then one goes
 //! through as a trial, and a success closes the breaker.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 /// One caller's breaker for one dependency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -1,6 +1,6 @@
 //! A cache of keys that evicts the least recently used one.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use super::chunked::Chunked;
 

@@ -1,6 +1,6 @@
 //! A request queue that serves in FIFO, LIFO or deadline order.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use serde::Deserialize;
 
 use super::chunked::Chunked;

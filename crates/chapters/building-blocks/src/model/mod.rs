@@ -5,17 +5,15 @@ mod query;
 mod settings;
 
 use lightcone_explore::{AnyModel, NEVER_STUCK, Narrowed, Network, Runs, Watched};
-use lightcone_sim::explored::{Explored, LINEARIZABLE, Modelled, System};
-use lightcone_sim::ids::Nodes;
+use lightcone_sim::exploration::explored::{Explored, LINEARIZABLE, Modelled, System};
 use lightcone_sim::monitor::find_named;
-use lightcone_sim::registry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::start_session;
 use lightcone_sim::validate::{self, BadScenario};
+use lightcone_sim::{Nodes, Scenario};
 use serde_json::Value;
 
 pub use query::{Exploring, Query, Setup};
 pub use settings::{FAULTS, Question, Setting, Settings, UNIT};
-
 
 /// A protocol whose schedules can be searched. Most protocols get this by implementing [`Modelled`]. Implement it
 /// directly if the default network should not be `Network::Multiset`, or if the search should skip some schedules.
@@ -79,7 +77,7 @@ impl ScenarioSearch {
 }
 
 fn any_model<P: Explored>(protocol: P, nodes: Nodes, narrowed: Option<Narrowed<P>>) -> AnyModel {
-    AnyModel::new(protocol, nodes, narrowed, Runs::of::<P>(registry::start::<P>))
+    AnyModel::new(protocol, nodes, narrowed, Runs::of::<P>(start_session::<P>))
 }
 
 impl Model {

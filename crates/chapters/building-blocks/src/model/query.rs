@@ -5,9 +5,8 @@ use lightcone_explore::{
     ASKED_FOR, AnyAssumptions, AnyModel, AnySearch, AnySpace, AnyStart, Budgets, Choice, Counterexample,
     Growth, Intervention, Limits, NEVER_STUCK, Network, Progress, Report, Strategy, Ticks, TooBig, Watched,
 };
-use lightcone_sim::explored::LINEARIZABLE;
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::exploration::explored::LINEARIZABLE;
+use lightcone_sim::{Nodes, Scenario};
 
 /// A search with its protocol type erased.
 pub trait Exploring {

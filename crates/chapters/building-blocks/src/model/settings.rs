@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use lightcone_explore::{Budgets, Limits, Network, Strategy, Ticks};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 /// The time by which one tick advances a clock.
 pub const UNIT: Ns = Ns::ms(1);

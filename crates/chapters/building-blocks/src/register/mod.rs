@@ -10,12 +10,12 @@ use std::hash::Hash;
 use std::str::FromStr;
 
 use ecow::EcoString;
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, View};
-use lightcone_sim::scenario::{Scenario, WeightedOp};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::{MsgView, View};
+use lightcone_sim::scenario::WeightedOp;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns, Protocol, Scenario};
 
 pub use self::stale_read::NoStaleRead;
 use crate::client::{Call, Caller, Calls, Fallback, Timeout};
@@ -247,7 +247,6 @@ pub fn usual_scenario(protocol: &str, nodes: Option<u16>, clients: u16) -> Scena
     scenario.workload.ops = usual_ops();
     scenario
 }
-
 
 #[cfg(test)]
 mod tests {

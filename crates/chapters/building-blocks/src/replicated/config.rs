@@ -9,7 +9,7 @@
 
 use std::fmt;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Set;
 
 use crate::quorum::{self, Vote, majority};

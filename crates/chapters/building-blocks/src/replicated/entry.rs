@@ -4,8 +4,8 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Config, Machine, Op, Record};
 use crate::digest::Digest;

@@ -5,9 +5,10 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 use ecow::EcoString;
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::explored::Contents;
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::Contents;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::call::{self, CallStatus};
 use lightcone_sim::sorted::Map;
 
 use crate::replicated::{Changes, Request, Serial};

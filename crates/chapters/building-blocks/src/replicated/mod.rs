@@ -14,4 +14,3 @@ pub use entry::{
 pub use log::Log;
 pub use machine::{ApplyResult, Machine, NIL, Op, Ret, store};
 pub use record::Record;
-

@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_sim::call::{Access, TxnStep};
+use lightcone_sim::protocol::call::{Access, TxnStep};
 use lightcone_sim::sorted::Map;
 use serde_json::Value as Json;
 

@@ -20,11 +20,10 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use super::items::{Constraint, Items, Key};
 use super::spoken;
-
 
 /// The maximum length of a transaction's text, in bytes.
 const MAX_TRANSACTION_BYTES: usize = 400;

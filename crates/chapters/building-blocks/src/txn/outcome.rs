@@ -3,14 +3,13 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_sim::call::{self, Access, CallStatus, TxnStep};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::call::{self, Access, CallStatus, TxnStep};
 
 use super::items::{Items, Key, Seen, Value};
 use super::language::ReadMode;
 use crate::tree::TreeMap;
 use crate::words::TextOr;
-
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request {

@@ -1,7 +1,6 @@
 //! The interpreter of the transaction [`language`](super::language), shared by all stores.
 
-use lightcone_sim::protocol::{Ctx, Protocol};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Ns, Protocol};
 
 use super::items::{Items, Key, Seen, Value};
 use super::language::{Amount, Op, Step};

@@ -5,14 +5,13 @@ use std::str::FromStr;
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_sim::call::{self, Access, CallStatus, TxnStep};
+use lightcone_sim::Ns;
+use lightcone_sim::protocol::call::{self, Access, CallStatus, TxnStep};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
 
 use crate::txn::items::{Items, Key};
 use crate::txn::language::{self, Amount, ReadMode};
 use crate::words::TextOr;
-
 
 /// The maximum length of a value, in bytes.
 const VALUE_LENGTH: usize = 16;

@@ -2,15 +2,13 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::fifo::Channels;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::facts::AccountFact as Fact;
 use super::messages::{Body, Ledger, Part, Snapshot, Timer, Total};
 use super::{Bank, Method};
-
 
 const PAYMENT_MAX: u64 = 30;
 

@@ -1,7 +1,7 @@
 //! The cut through the events at which the accounts recorded the latest snapshot.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::{Cut, Form, Illustration, Replay};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::{Cut, Form, Illustration, Replay};
 
 use super::Bank;
 use super::monitors::CONSISTENT;

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::pictures::{Item, Legend, Picture};
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::account::{Account, Recording, SnapshotTotals};

@@ -1,9 +1,9 @@
 //! The facts that the handlers report, each with its lines of the card, its sentence and its heading.
 
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::sorted::Map;
 
 use super::account::{Recording, SnapshotTotals};

@@ -4,9 +4,9 @@ use std::fmt;
 
 use lightcone_building_blocks::fifo::Again;
 use lightcone_building_blocks::operations;
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::Map;
-
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Snapshot {

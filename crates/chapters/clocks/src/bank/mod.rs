@@ -23,14 +23,13 @@
 
 use lightcone_building_blocks::fifo::{Channels, Packet};
 use lightcone_building_blocks::params;
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Awaited, Info, MsgView, Parts, Pictures, Status, View, Words};
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use account::Account;

@@ -1,7 +1,8 @@
 //! Snapshot invariants, checked against the recorded state alone.
 
 use itertools::Itertools;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 

@@ -16,9 +16,9 @@ use std::fmt;
 
 use itertools::Itertools;
 use lightcone_building_blocks::list::List;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{Ctx, Rank, View};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::{Rank, View};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Chat, Line, LineId, screen};
 

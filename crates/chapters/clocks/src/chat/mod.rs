@@ -12,14 +12,14 @@ use std::hash::{Hash, Hasher};
 
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::scenario::{Latency, LinkSpec, WeightedOp};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use self::causal::Vector;
 

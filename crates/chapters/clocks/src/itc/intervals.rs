@@ -1,7 +1,7 @@
 //! The stamps of processes and of messages in flight, drawn over the unit interval.
 
-use lightcone_sim::illustration::{Form, Illustration, Interval, Intervals, Replay, Row, Tone};
-use lightcone_sim::stamp::itc::{Events, Id, Stamp};
+use lightcone_sim::causality::stamp::itc::{Events, Id, Stamp};
+use lightcone_sim::protocol::illustration::{Form, Illustration, Interval, Intervals, Replay, Row, Tone};
 
 use super::Itc;
 use super::messages::Msg;

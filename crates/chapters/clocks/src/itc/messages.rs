@@ -3,9 +3,10 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::stamp::itc::Stamp;
-use lightcone_sim::stamp::version::VersionVector;
+use lightcone_sim::NodeId;
+use lightcone_sim::causality::stamp::itc::Stamp;
+use lightcone_sim::causality::stamp::version::VersionVector;
+use lightcone_sim::ids::OpId;
 
 /// Identifies a process. The node is not enough, because it can host several processes in turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -20,19 +20,20 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::params;
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight, call_words};
-use lightcone_sim::scenario::{Scenario, WeightedOp, WorkloadMode};
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words, call_words,
+};
+use lightcone_sim::scenario::{WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use messages::{Gift, Knowledge, Msg, Op, Process, Ret};
-
 
 mod intervals;
 pub mod messages;

@@ -1,9 +1,10 @@
 //! Invariant monitors: stamps capture causal knowledge exactly, and no part of the interval has two owners.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::causality::stamp::Relation;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::stamp::Relation;
 
 use super::Itc;
 use super::messages::Knowledge;

@@ -3,10 +3,11 @@
 use std::fmt::Display;
 
 use itertools::Itertools;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Rank, call_words};
-use lightcone_sim::stamp::itc::Stamp;
-use lightcone_sim::stamp::version::VersionVector;
+use lightcone_sim::causality::stamp::itc::Stamp;
+use lightcone_sim::causality::stamp::version::VersionVector;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::{Rank, call_words};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 use super::{Home, Itc, Params, ProcessState};

@@ -2,8 +2,7 @@
 
 use lightcone_building_blocks::client::Call;
 use lightcone_sim::ids::OpId;
-use lightcone_sim::protocol::{Ctx, Event};
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{Ctx, Event, LocalNs, Ns};
 
 use super::facts::ClientFact as Fact;
 use super::{Client, HeldLease, LOCK_SERVICE, Lease, Msg, Params, Ret, STORAGE, Timer};

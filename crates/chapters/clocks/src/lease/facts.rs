@@ -1,10 +1,9 @@
 //! The facts that the handlers report, each with its lines of the card, its sentence and its heading.
 
 use lightcone_building_blocks::readings::ms;
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
+use lightcone_sim::{LocalNs, NodeId, Ns};
 
 use super::{HeldLease, LOCK_SERVICE, Lease, Params, STORAGE};
 

@@ -13,14 +13,16 @@ use std::fmt;
 use lightcone_building_blocks::client::Calls;
 use lightcone_building_blocks::readings::ms;
 use lightcone_building_blocks::{operations, params};
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::pictures::{Deadline, Form, Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words,
+};
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Action, Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use self::facts::{LockFact, StorageFact};
 use self::monitor::OneHolder;
@@ -140,12 +142,8 @@ impl Protocol for Lease {
     const NAME: &'static str = "lease";
     const TITLE: &'static str = "Leases";
     const SUMMARY: &'static str = "A lock that ends by itself, and a holder who does not notice";
-    const INFO: Info = Info {
-        scenario: Some(Self::scenario),
-        ops: &["write"],
-        epoch: "token",
-        ..Params::INFO
-    };
+    const INFO: Info =
+        Info { scenario: Some(Self::scenario), ops: &["write"], epoch: "token", ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Lease, String> {

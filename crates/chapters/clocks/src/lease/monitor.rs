@@ -1,6 +1,7 @@
 //! The invariant of a lock.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::{Lease, STORAGE, State};

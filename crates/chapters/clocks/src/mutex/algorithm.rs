@@ -2,9 +2,9 @@
 
 use std::fmt::Debug;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::protocol::{Ctx, MsgView, View};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::{MsgView, View};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::messages::Body;
 use super::process::Process;

@@ -1,7 +1,7 @@
 //! Mutual exclusion: text for lanes, arrows and the inspector.
 
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::facts::names;

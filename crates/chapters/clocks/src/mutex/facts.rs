@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::{TextOr, servers};
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 
 use super::Mutex;
 use super::messages::Request;

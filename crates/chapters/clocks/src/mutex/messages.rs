@@ -4,7 +4,8 @@ use std::fmt;
 
 use lightcone_building_blocks::fifo::Again;
 use lightcone_building_blocks::operations;
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
 
 /// The paper's *Tm:Pi requests resource*. The derived ordering is its total order ⇒: by time, then by process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

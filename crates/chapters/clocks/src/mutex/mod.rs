@@ -29,13 +29,13 @@
 
 use lightcone_building_blocks::fifo::{Channels, Packet};
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::{MsgId, NodeId, Nodes};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Awaited, Info, MsgView, Parts, Pictures, Status, View, Words};
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use algorithm::{Algorithm, Lamport};
 use facts::NodeFact as Fact;
@@ -168,7 +168,10 @@ impl Protocol for Mutex {
         let algorithm: &dyn Algorithm = match params.algorithm {
             AlgorithmName::Lamport => &Lamport,
             AlgorithmName::RicartAgrawala if params.variant == Variant::Correct => &RicartAgrawala,
-            AlgorithmName::RicartAgrawala => return Err("the variants leave out rules of `lamport`: `ricart-agrawala` has only `correct`".to_owned()),
+            AlgorithmName::RicartAgrawala => {
+                return Err("the variants leave out rules of `lamport`: `ricart-agrawala` has only `correct`"
+                    .to_owned());
+            }
         };
         Ok(Mutex { params, servers: nodes.servers, algorithm })
     }

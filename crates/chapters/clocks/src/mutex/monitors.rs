@@ -1,6 +1,7 @@
 //! Invariants: the paper's conditions I and II.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 

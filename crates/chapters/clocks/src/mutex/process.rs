@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::fifo::Channels;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::ProcessFact as Fact;
 use super::messages::{Body, Request, Timer};

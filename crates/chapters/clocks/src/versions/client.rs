@@ -3,9 +3,9 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Calls};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::messages::{Msg, Op, Read, Ret, Timer, Written};
 use super::object::listed;

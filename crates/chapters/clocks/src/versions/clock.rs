@@ -3,10 +3,9 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::causality::stamp::version::{Dot, VersionVector};
 use lightcone_sim::sorted::{Map, sort_by_key};
-use lightcone_sim::stamp::version::{Dot, VersionVector};
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{LocalNs, NodeId};
 
 /// A version vector that also records the server's wall-clock time of each entry's last increment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -1,7 +1,7 @@
 //! Display text and pictures for nodes and messages.
 
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Item, Picture};
+use lightcone_sim::protocol::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::client::Client;

@@ -23,15 +23,14 @@
 
 use ecow::EcoString;
 use lightcone_building_blocks::params;
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::{Scenario, WeightedOp};
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words};
+use lightcone_sim::scenario::WeightedOp;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use client::Client;
 use messages::{Msg, Op, Ret, Timer, Written};
@@ -97,7 +96,11 @@ impl Protocol for Versions {
         examples: Self::examples,
         opens_with: &["tidy"],
         ops: &["get x", "put x a", "update x b", "blind x c", "update y d"],
-        spoken: &[("blind {} {}", "write {}={} blindly"), ("update {} {}", "update {} to {}"), ("get {}", "read {}")],
+        spoken: &[
+            ("blind {} {}", "write {}={} blindly"),
+            ("update {} {}", "update {} to {}"),
+            ("get {}", "read {}"),
+        ],
         ..Params::INFO
     };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();

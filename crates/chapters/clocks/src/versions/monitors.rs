@@ -6,7 +6,8 @@
 use ecow::EcoString;
 use lightcone_building_blocks::tree::{TreeMap, TreeSet};
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::{EventId, NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
 

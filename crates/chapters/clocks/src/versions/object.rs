@@ -3,16 +3,14 @@
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::stamp::Relation;
-use lightcone_sim::stamp::dotted::DvvSet;
-use lightcone_sim::stamp::version::Dot;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::causality::stamp::Relation;
+use lightcone_sim::causality::stamp::dotted::DvvSet;
+use lightcone_sim::causality::stamp::version::Dot;
+use lightcone_sim::{LocalNs, NodeId};
 use serde::{Deserialize, Serialize};
 
 use super::clock::Clock;
 use super::messages::{Read, Written};
-
 
 /// The kind of logical clock used to detect concurrent writes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

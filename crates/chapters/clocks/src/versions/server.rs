@@ -2,9 +2,8 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::clock::Clock;
 use super::messages::{Msg, Read, Timer, Written};

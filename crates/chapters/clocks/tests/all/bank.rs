@@ -1,15 +1,11 @@
 use std::collections::BTreeMap;
 
-use lightcone_sim::Run;
 use lightcone_clocks::bank::Bank;
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::scenario::{Latency, LinkSpec};
 use lightcone_sim::trace::{FateKind, Trace};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Run, Scenario, Session};
 use lightcone_story::*;
 use lightcone_test_data::{is_sample, sample};
 use serde_json::json;

@@ -1,12 +1,10 @@
 use std::collections::BTreeMap;
 
-use lightcone_clocks::chat::Chat;
 use lightcone_building_blocks::connection::{Connected, OnRequest};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_clocks::chat::Chat;
+use lightcone_sim::protocol::TRANSPORT;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::script::Script;
 use lightcone_story::{A, B, C, Dice, Played, example, play, with};

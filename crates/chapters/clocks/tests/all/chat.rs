@@ -1,8 +1,6 @@
-use lightcone_sim::Run;
 use lightcone_clocks::chat::Chat;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 use lightcone_story::{A, B, C, Played, example, play};
 
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]

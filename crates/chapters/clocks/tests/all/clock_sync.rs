@@ -1,12 +1,10 @@
-use lightcone_sim::Run;
 use lightcone_clocks::berkeley::{Berkeley, fault_tolerant_average};
 use lightcone_clocks::cristian::{Cristian, Params, TIME_SERVER};
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec};
+use lightcone_sim::session::Progress;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario, Session};
 use lightcone_story::*;
 
 // Cristian's algorithm.

@@ -2,12 +2,10 @@ use lightcone_clocks::last_write_wins::LastWriteWins;
 use lightcone_clocks::lease::Lease;
 use lightcone_clocks::stopwatch::Stopwatch;
 use lightcone_clocks::truetime::TrueTime;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::{ClockSpec, Latency, WeightedOp};
 use lightcone_sim::trace::OpRecord;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::*;
 use lightcone_test_data::{is_sample, sample};
 

@@ -1,8 +1,7 @@
 use lightcone_clocks::itc::Itc;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 fn quiet() -> Scenario {

@@ -1,10 +1,6 @@
-use lightcone_sim::Run;
 use lightcone_clocks::mutex::Mutex;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Run, Scenario};
 use lightcone_story::*;
 use serde_json::json;
 

@@ -1,9 +1,5 @@
 use lightcone_clocks::mutex::Mutex;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::script::Script;
 use lightcone_story::{A, B, C, Played, cards, example, open_with, play, with};

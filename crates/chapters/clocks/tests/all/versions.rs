@@ -1,9 +1,6 @@
-use lightcone_sim::Run;
 use lightcone_clocks::versions::Versions;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 use lightcone_story::*;
 use lightcone_test_data::{is_sample, sample};
 
@@ -174,7 +171,9 @@ fn a_put_that_comes_twice_is_one_write_and_no_answer_is_none() {
 #[test]
 fn what_makes_no_sense_is_refused_in_a_sentence() {
     let refused = |name, value: serde_json::Value| {
-        Run::<Versions>::start(with(Versions::scenario(None), name, value)).err().map(|error| error.to_string())
+        Run::<Versions>::start(with(Versions::scenario(None), name, value))
+            .err()
+            .map(|error| error.to_string())
     };
     for (name, value, about) in [
         ("prune", 5.into(), "not pruned"),

@@ -3,10 +3,10 @@
 use std::fmt::Debug;
 
 use lightcone_building_blocks::hunted;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::Hazards;
-use lightcone_sim::protocol::{Ctx, Event, MsgView, View};
+use lightcone_sim::protocol::promise::Hazards;
+use lightcone_sim::protocol::{MsgView, View};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::election::Waits;
 use super::facts::CallerFact;
@@ -72,7 +72,7 @@ impl Algorithm for GarciaMolina {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Bully>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn must_agree(&self, _: &StateVector, _: &[NodeId]) -> bool {

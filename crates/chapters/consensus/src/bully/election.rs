@@ -1,9 +1,8 @@
 //! The procedures of Appendix I: elections and the checks that trigger them.
 
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::facts::{CalleeFact, CallerFact as Fact};
 use super::{Bully, Msg, Procedure, Server, Standing, StateVector, Timer, Variant};

@@ -5,9 +5,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::sorted::Set;
 
 use super::{Bully, Params, Standing, StateVector, Variant, names};

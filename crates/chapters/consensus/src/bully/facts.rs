@@ -1,9 +1,9 @@
 //! What the handlers report, and for each fact its lines of `rules.txt`, its sentence and its heading.
 
 use lightcone_building_blocks::words::{TextOr, servers};
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
 
 use super::election::Step;
 use super::{Bully, Coordinator, Params, Standing, StateVector, Variant, names};

@@ -29,14 +29,14 @@ use std::fmt;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::words::JoinOr;
 use lightcone_building_blocks::{operations, params, variants};
-use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
+use lightcone_sim::ids::{MsgId, OpId};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Awaited, Info, MsgView, Parts, Pictures, Status, View, Weight, Words};
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use self::algorithm::{Algorithm, GarciaMolina};
 use self::election::Waits;
@@ -255,7 +255,10 @@ impl Protocol for Bully {
         let algorithm: &dyn Algorithm = match params.algorithm {
             AlgorithmName::GarciaMolina => &GarciaMolina,
             AlgorithmName::Textbook if params.variant == Variant::Correct => &Textbook,
-            AlgorithmName::Textbook => return Err("the variants leave out rules of `garcia-molina`: `textbook` has only `correct`".to_owned()),
+            AlgorithmName::Textbook => {
+                return Err("the variants leave out rules of `garcia-molina`: `textbook` has only `correct`"
+                    .to_owned());
+            }
         };
         let spans = [
             ("answer_within", params.answer_within),

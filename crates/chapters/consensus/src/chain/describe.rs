@@ -3,11 +3,10 @@
 use itertools::Itertools;
 use lightcone_building_blocks::register;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Deadline, Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Chain, Config, Msg, Stable, State, Update};
 use crate::drawn::ITEMS_SHOWN;

@@ -3,10 +3,9 @@
 use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Chain, Params, Stable, State, Variant};
 

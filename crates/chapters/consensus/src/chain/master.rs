@@ -2,8 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::register::Op;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::facts::master::MasterFact as Fact;
 use super::{Chain, Config, Member, Msg, Timer};

@@ -58,19 +58,18 @@ mod scenarios;
 mod server;
 
 use itertools::Itertools;
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::register::{Answer, Client, NoStaleRead, Op, Registers, Ret};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::explored::monitors;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params, variants};
+use lightcone_sim::exploration::explored::monitors;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Awaited, Info, LogView, Measures, MsgView, Parts, Pictures, Status, View, Words, call,
+};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 pub use history::{History, Update};

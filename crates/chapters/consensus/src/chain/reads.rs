@@ -2,7 +2,8 @@
 
 use ecow::EcoString;
 use lightcone_building_blocks::register::{Answer, Op, Ret};
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
 
 use super::facts::reads::{ReadFact as Fact, Source};
 use super::server::Step;

@@ -1,10 +1,7 @@
 //! The default scenario and the examples.
 
 use lightcone_building_blocks::register;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use super::Chain;
 

@@ -3,9 +3,8 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::register::{Answer, Op, Ret};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::facts::server::{MemberFact, Place, UpdateFact};
 use super::{BEAT, Chain, Config, History, Msg, RESEND, Stable, Timer, Update, Variant};

@@ -1,9 +1,9 @@
 //! The acceptor: stores the managers' votes. One promise covers all instances of a transaction.
 
 use lightcone_building_blocks::commit::Vote;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 
 use super::describe::list;
 use super::messages::{Ballot, Msg, Txn, Votes, name};

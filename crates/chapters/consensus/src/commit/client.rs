@@ -2,8 +2,8 @@
 
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::commit::{Decision, Op};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::Commit;
 use super::messages::{Msg, Ret, Timer, Txn};

@@ -4,7 +4,7 @@ use itertools::Itertools;
 use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Item, Picture};
+use lightcone_sim::protocol::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Txn, Votes, name};

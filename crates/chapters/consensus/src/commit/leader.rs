@@ -3,9 +3,9 @@
 use itertools::Itertools;
 use lightcone_building_blocks::commit::Vote;
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Ballot, Msg, Timer, Txn, Votes, name};

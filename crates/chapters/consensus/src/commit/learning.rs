@@ -1,9 +1,9 @@
 //! Derives a transaction's outcome from the accepted values.
 
 use lightcone_building_blocks::commit::{Decision, Vote};
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Ballot, Msg, Txn, Votes};

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::commit::{Decision, Vote};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
 
 use super::messages::{Msg, Timer, Txn};

@@ -4,7 +4,7 @@ use std::fmt;
 
 use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Map;
 
 /// `None` is ballot 0, in which the managers propose their own votes.

@@ -47,19 +47,16 @@ use std::ops::Range;
 
 use lightcone_building_blocks::client::Caller;
 use lightcone_building_blocks::commit::{Decision, Op, Vote};
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::synod::Acceptor;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Awaited, Info, Measures, MsgView, Parts, Pictures, Status, View, Words};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
 pub use leader::Ballots;

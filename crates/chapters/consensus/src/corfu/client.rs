@@ -3,11 +3,14 @@
 use std::sync::Arc;
 
 use lightcone_building_blocks::client::{Call, Calls};
-use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Log, Machine, Op, Request, Ret, Serial};
+use lightcone_building_blocks::replicated::{
+    ApplyResult, Command, Index, Log, Machine, Op, Request, Ret, Serial,
+};
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::describe::text;
 use super::messages::{Msg, Projection, Timer};

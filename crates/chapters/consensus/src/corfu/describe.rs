@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::{Command, Index, command_text};
 use lightcone_building_blocks::words::{JoinOr, TextOr, doing};
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Projection};

@@ -4,7 +4,7 @@ use std::fmt;
 
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::{Command, Index, Serial};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 /// The assignment of roles to servers (§3.1).
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

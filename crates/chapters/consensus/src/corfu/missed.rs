@@ -2,9 +2,10 @@
 
 use lightcone_building_blocks::one_log::OneCommandASlot;
 use lightcone_building_blocks::replicated::Index;
-use lightcone_sim::fact::Phrase;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::protocol::fact::Phrase;
 use lightcone_sim::sorted::Map;
 
 use super::{Corfu, State, Variant};

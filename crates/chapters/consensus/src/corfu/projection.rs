@@ -3,11 +3,10 @@
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::Index;
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::client::{Phase, Step};
 use super::describe::roles;

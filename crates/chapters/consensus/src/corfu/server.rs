@@ -3,8 +3,8 @@
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::{Command, Index, Serial};
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::describe::{roles, text};
 use super::messages::{Msg, Projection};

@@ -1,8 +1,8 @@
 //! The client: proposes to all acceptors, and learns from their votes.
 
 use lightcone_building_blocks::client::{Call, Calls};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::Fast;
 use super::messages::{Msg, Timer, Votes};

@@ -1,9 +1,9 @@
 //! The coordinator: begins rounds, picks values, and recovers from collisions.
 
 use itertools::Itertools;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Msg, Vote};

@@ -1,7 +1,8 @@
 //! The words of a learner, which may be a client or a server.
 
-use lightcone_sim::fact::Count;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::Ctx;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 
 use super::messages::{Vote, Votes};
 use super::{Fast, Variant};

@@ -1,6 +1,6 @@
 //! Protocol messages.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Map;
 
 use super::round::Round;

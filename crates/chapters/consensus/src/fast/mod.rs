@@ -45,17 +45,13 @@ mod scenarios;
 mod server;
 
 use itertools::Itertools;
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::quorum::{fast_quorum, majority};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Awaited, Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use crate::paxos::messages::{Op, Ret};
@@ -218,7 +214,7 @@ impl Protocol for Fast {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Fast>>> {
-        let mut monitors = lightcone_sim::explored::monitors();
+        let mut monitors = lightcone_sim::exploration::explored::monitors();
         monitors.push(Box::<monitors::Validity>::default());
         monitors
     }

@@ -1,6 +1,6 @@
 //! The coordinator's rule for picking a value (§3.1), which differs from classic Paxos.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Map;
 
 use super::messages::Vote;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 /// A round of voting. A ballot has a first round, followed by rounds that recover from collisions. No other
 /// coordinator's round lies between a round and its [`Round::next`], as §3.2 requires.

@@ -1,9 +1,9 @@
 //! The server: votes as an acceptor, and counts votes as a learner.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::coordinator::Coordinator;
 use super::messages::{Msg, Timer, Vote, Votes};

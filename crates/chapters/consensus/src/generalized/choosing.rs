@@ -4,7 +4,7 @@
 //! checked separately.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::{Map, sort_by};
 
 use super::history::{History, Key, Sequence, common};

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::replicated::{ApplyResult, Op, Request, Serial};
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::Generalized;
 use super::describe::name;

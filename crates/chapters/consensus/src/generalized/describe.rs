@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::Op;
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Item, Picture};
+use lightcone_sim::protocol::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::history::{History, Sequence};

@@ -4,9 +4,9 @@ use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::digest::digest;
 use lightcone_building_blocks::replicated::store;
-use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Modelled, Object, Setting, System};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Generalized, Params, State, Variant};
 use crate::named;
@@ -23,12 +23,18 @@ impl Explored for Generalized {
 
     fn milestones(&self, me: NodeId, local: &Local<Generalized>) -> Vec<Milestone> {
         let Some(State::Client(client)) = &local.state else { return Vec::new() };
-        let at = |(place, request): (u64, &std::sync::Arc<lightcone_building_blocks::replicated::Request>)| Milestone {
-            property: CONSISTENCY,
-            about: digest((self.key(&request.op), place)),
-            is: digest((request.client, request.serial)),
-            text: format!("{me} learned that {} is command {place} on its key", named::call(&request.op)),
-        };
+        let at =
+            |(place, request): (u64, &std::sync::Arc<lightcone_building_blocks::replicated::Request>)| {
+                Milestone {
+                    property: CONSISTENCY,
+                    about: digest((self.key(&request.op), place)),
+                    is: digest((request.client, request.serial)),
+                    text: format!(
+                        "{me} learned that {} is command {place} on its key",
+                        named::call(&request.op)
+                    ),
+                }
+            };
         (1..).zip(&client.learned).map(at).collect_vec()
     }
 

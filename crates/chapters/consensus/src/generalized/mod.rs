@@ -33,19 +33,15 @@ mod monitors;
 mod scenarios;
 mod server;
 
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::quorum::{fast_quorum, majority};
 use lightcone_building_blocks::replicated::{Op, Ret};
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use choosing::Quorums;
 pub use client::Client;

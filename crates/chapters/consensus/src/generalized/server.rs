@@ -5,10 +5,10 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::Request;
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::describe::{name, text};
 use super::history::{History, Key};

@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use lightcone_building_blocks::client::{Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::replicated::{ApplyResult, Op, Request};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::Multi;
 use super::facts::ClientFact as Fact;

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::{ApplyResult, Index, command_text as text, command_words};
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::leader::Role;

@@ -4,9 +4,9 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::{Index, command_text as text, store};
-use lightcone_sim::explored::{Explored, Milestone, Object};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Object};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Multi, Role, State};
 

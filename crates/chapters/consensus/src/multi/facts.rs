@@ -4,9 +4,9 @@ use itertools::Itertools;
 use lightcone_building_blocks::replicated::{Command, Index, Serial};
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::words::{self, TextOr};
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::sorted::Map;
 
 use super::{Multi, Pending, Promise, Proposal, Variant};

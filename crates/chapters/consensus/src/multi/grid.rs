@@ -1,8 +1,8 @@
 //! The quorum that elected the latest leader, and the quorum that chose its latest command.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::{Form, Grid, Illustration, Replay};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::{Form, Grid, Illustration, Replay};
 
 use super::{Msg, Multi};
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::{Command, Index, Request, Sent, Serial};
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::Variant;

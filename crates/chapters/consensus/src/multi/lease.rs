@@ -4,9 +4,8 @@
 //!
 //! Unlike the rest of Paxos, leases depend on clocks: no acceptor's clock may run much faster than the leader's.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Multi, Role, Server};
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Request, Sent, Serial};
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proposal {

@@ -60,22 +60,20 @@ use std::ops::Range;
 
 use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Caller};
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::one_log::OneCommandASlot;
 use lightcone_building_blocks::quorum::{Quorum, majority};
 use lightcone_building_blocks::replicated::{Command, Op, Record, Ret};
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
+use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Awaited, Info, LogView, Measures, MsgView, Parts, Pictures, Status, View, Words, call,
+};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
 pub use describe::log as log_view;

@@ -3,7 +3,7 @@
 use lightcone_building_blocks::replicated::Index;
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
 

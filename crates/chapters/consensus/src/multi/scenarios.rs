@@ -1,9 +1,7 @@
 //! The default scenario and the examples.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{WeightedOp, Workload, WorkloadMode};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use super::Multi;
 

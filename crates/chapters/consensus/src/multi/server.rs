@@ -1,11 +1,12 @@
 //! The server: an acceptor, and a replica that executes the chosen commands.
 
 use itertools::Itertools;
-use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Log, Machine, Request, Sent, Serial};
+use lightcone_building_blocks::replicated::{
+    ApplyResult, Command, Index, Log, Machine, Request, Sent, Serial,
+};
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::{AcceptorFact, LearnerFact};
 use super::leader::Role;

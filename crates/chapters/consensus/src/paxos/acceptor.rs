@@ -8,8 +8,7 @@
 //! Here an accepted proposal also counts as a promise, so that the last accepted proposal is always the highest.
 
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::AcceptorFact as Fact;
 use super::messages::{Msg, Proposal};

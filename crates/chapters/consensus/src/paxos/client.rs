@@ -1,8 +1,7 @@
 //! The client: submits a value, and waits to learn the chosen one.
 
 use lightcone_building_blocks::client::{Caller, Calls, Fallback, Timeout};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::Paxos;
 use super::messages::{Msg, Op, Ret, Timer, Value};

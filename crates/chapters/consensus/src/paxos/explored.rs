@@ -2,10 +2,10 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::digest::digest;
-use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, Object, World};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::single_step::Local;
+use lightcone_sim::exploration::explored::{Broken, Contents, Explored, Milestone, Names, Object, World};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{NodeId, Nodes};
 
 use super::messages::{Op, Ret, Value};
 use super::proposer::Phase;

@@ -2,9 +2,9 @@
 
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::words::{self, TextOr};
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Proposal, Value};

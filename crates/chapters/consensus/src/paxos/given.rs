@@ -1,8 +1,8 @@
 //! Starts Paxos from a given state: promises, accepted proposals and next ballots.
 
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::given::{self, Flaw, Given, expected};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::protocol::given::{self, Flaw, Given, expected};
+use lightcone_sim::{NodeId, Nodes};
 
 use super::messages::{Op, Proposal};
 use super::notation::{self, TypedBallot};

@@ -6,10 +6,8 @@
 //! issue a proposal*, as in the paper. The new ballot chooses the same value again and notifies all learners.
 
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::facts::LearnerFact as Fact;
 use super::messages::{Msg, Proposal, Timer, Value};

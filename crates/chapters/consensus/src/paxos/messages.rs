@@ -4,10 +4,9 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
-use lightcone_building_blocks::synod::Ballot;
 use itertools::Itertools;
-use lightcone_sim::call;
-
+use lightcone_building_blocks::synod::Ballot;
+use lightcone_sim::protocol::call;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Value(Arc<str>);
@@ -177,7 +176,7 @@ impl From<&Ret> for call::Answer {
 
 #[cfg(test)]
 mod tests {
-    use lightcone_sim::ids::NodeId;
+    use lightcone_sim::NodeId;
 
     use super::*;
 

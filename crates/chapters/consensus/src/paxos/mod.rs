@@ -44,18 +44,16 @@
 use std::ops::Range;
 
 use lightcone_building_blocks::client::{Call, Caller};
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::given::{Flaw, Given};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::given::{Flaw, Given};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Forgery, Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use acceptor::Acceptor;
 use client::Client;

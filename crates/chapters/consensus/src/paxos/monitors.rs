@@ -1,11 +1,11 @@
 //! Invariant monitors: agreement and validity (§2.1).
 
 use itertools::Itertools;
-use lightcone_sim::fact::Phrase;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::protocol::fact::Phrase;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::messages::{Op, Proposal, Value};
 use super::{Paxos, Stable, State};

@@ -1,7 +1,7 @@
 //! Reads ballots and proposals as exams write them.
 
-use lightcone_sim::given::{expected, unbracketed};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::given::{expected, unbracketed};
 
 /// Leaves room for proposers to start higher rounds.
 const ROUND_MAX: u32 = 1_000_000;

@@ -5,10 +5,8 @@
 //! random, because two proposers that retry immediately could preempt each other forever (§2.4).
 
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::facts::ProposerFact as Fact;
 use super::messages::{Msg, Proposal, Timer, Value};

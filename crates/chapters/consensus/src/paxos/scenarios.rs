@@ -4,10 +4,9 @@
 //! prepares at 120 ms and proposes at 160 ms, and all servers have learned the value by 200 ms.
 
 use itertools::Itertools;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp, Workload, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::{Latency, WeightedOp, Workload, WorkloadMode};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use super::{Paxos, Variant};
 

@@ -6,7 +6,7 @@
 use itertools::Itertools;
 use lightcone_building_blocks::digest::Digest;
 use lightcone_building_blocks::replicated::{Command, Index};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::Pbft;
 use super::facts::CatchUpFact as Fact;

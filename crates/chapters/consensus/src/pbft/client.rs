@@ -7,9 +7,8 @@ use itertools::Itertools;
 use lightcone_building_blocks::client::{Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::quorum::reached_by;
 use lightcone_building_blocks::replicated::{ApplyResult, Op, Request, Serial};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::Pbft;
 use super::facts::ClientFact as Fact;

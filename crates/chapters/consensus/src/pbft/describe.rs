@@ -5,7 +5,7 @@ use lightcone_building_blocks::digest::Digest;
 use lightcone_building_blocks::replicated::{ApplyResult, Index, command_text as text};
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::pictures::{Form, Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::messages::Msg;

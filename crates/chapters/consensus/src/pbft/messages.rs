@@ -5,7 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_building_blocks::digest::Digest;
 use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Request, Ret, Serial};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 pub(super) fn digest(command: &Command) -> Digest {
     Digest::of(command)

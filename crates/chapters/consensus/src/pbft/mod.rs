@@ -61,16 +61,14 @@ mod view_change;
 
 use lightcone_building_blocks::client::{Call, Caller};
 use lightcone_building_blocks::replicated::{Op, Ret};
-use lightcone_building_blocks::{hunted, waits};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params, variants, waits};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Event, LogView, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Forgery, Info, LogView, Measures, MsgView, Parts, Pictures, Status, View, Words, call,
+};
+use lightcone_sim::{Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
 pub use messages::{Msg, NewView, Prepared, Proposal, Timer, ViewChange};
@@ -190,7 +188,7 @@ impl Protocol for Pbft {
         Ok(Pbft { params, servers })
     }
 
-    fn boot(&self, ctx: &mut lightcone_sim::protocol::Ctx<'_, Pbft>) -> State {
+    fn boot(&self, ctx: &mut lightcone_sim::Ctx<'_, Pbft>) -> State {
         if ctx.me().is_client() {
             State::Client(Client::new(self))
         } else {
@@ -198,12 +196,7 @@ impl Protocol for Pbft {
         }
     }
 
-    fn on(
-        &self,
-        state: &mut State,
-        event: Event<'_, Pbft>,
-        ctx: &mut lightcone_sim::protocol::Ctx<'_, Pbft>,
-    ) {
+    fn on(&self, state: &mut State, event: Event<'_, Pbft>, ctx: &mut lightcone_sim::Ctx<'_, Pbft>) {
         match state {
             State::Replica(replica) => replica::Step { pbft: self, replica, ctx }.on(event),
             State::Client(client) => match event {

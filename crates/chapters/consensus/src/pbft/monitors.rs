@@ -4,9 +4,10 @@ use itertools::Itertools;
 use lightcone_building_blocks::one_log::OneCommandASlot;
 use lightcone_building_blocks::replicated::{Command, Index};
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::fact::Phrase;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::protocol::fact::Phrase;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::{Pbft, Proposal};

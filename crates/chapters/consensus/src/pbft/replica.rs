@@ -6,9 +6,8 @@ use itertools::Itertools;
 use lightcone_building_blocks::digest::Digest;
 use lightcone_building_blocks::replicated::{ApplyResult, Command, Index, Log, Machine, Request, Serial};
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::facts::{CatchUpFact, OrderFact as Fact, VoteFact};
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};

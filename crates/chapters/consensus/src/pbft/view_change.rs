@@ -5,9 +5,8 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_building_blocks::quorum::reached_by;
 use lightcone_building_blocks::replicated::{Command, Index};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::Variant;
 use super::facts::ViewChangeFact as Fact;

@@ -7,7 +7,7 @@
 //! alone only compares logs.
 
 use lightcone_building_blocks::quorum::Vote;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Set;
 
 use super::Raft;

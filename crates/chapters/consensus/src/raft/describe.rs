@@ -1,7 +1,7 @@
 //! Raft: text for lanes, arrows and the inspector.
 
 use lightcone_building_blocks::replicated::{ApplyResult, Command, Entry, Index, Log, Request, command_text};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::messages::{

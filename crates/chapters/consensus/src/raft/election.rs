@@ -2,7 +2,7 @@
 
 use lightcone_building_blocks::quorum::Vote;
 use lightcone_building_blocks::replicated::{Command, Index, Term};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Set;
 
 use super::Variant;

@@ -2,9 +2,9 @@
 
 use lightcone_building_blocks::digest::Digest;
 use lightcone_building_blocks::replicated::{Command, Index, Serial, Term, command_text, store};
-use lightcone_sim::explored::{Broken, Explored, Milestone, Names, Object, World, permuted};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::single_step::Local;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, Names, Object, World, permuted};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::{NodeId, Nodes};
 
 use super::Raft;
 use super::messages::{Answer, Msg};

@@ -5,10 +5,9 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::replicated::{Command, Entry, Index, Log, Op, Request, Serial, Term};
-use lightcone_sim::given::{self, EARLIER_CALL, Flaw, Given, expected};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::protocol::given::{self, EARLIER_CALL, Flaw, Given, expected};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{NodeId, Nodes, Protocol};
 
 use super::Raft;
 use super::facts::ServerFact;

@@ -5,8 +5,7 @@
 //! stop. Servers must also ignore vote requests after recently hearing from a leader (§4.2.3, `check_quorum.rs`).
 
 use lightcone_building_blocks::replicated::{Request, Ret};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::Raft;
 use super::facts::ExtensionFact as Fact;

@@ -17,8 +17,10 @@
 use std::sync::Arc;
 
 use lightcone_building_blocks::quorum::{Vote, majority, reached_by};
-use lightcone_building_blocks::replicated::{Command, Config, Index, Log, Members, Op, Refused, Request, Term};
-use lightcone_sim::ids::NodeId;
+use lightcone_building_blocks::replicated::{
+    Command, Config, Index, Log, Members, Op, Refused, Request, Term,
+};
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Set;
 
 use super::facts::{Delay, ExtensionFact as Fact};

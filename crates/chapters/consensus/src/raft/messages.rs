@@ -3,8 +3,10 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use lightcone_building_blocks::replicated::{ApplyResult, Entry, Index, Request, Sent, Serial, Snapshot, Term};
-use lightcone_sim::ids::NodeId;
+use lightcone_building_blocks::replicated::{
+    ApplyResult, Entry, Index, Request, Sent, Serial, Snapshot, Term,
+};
+use lightcone_sim::NodeId;
 
 /// The two RPCs of Figure 2, client requests (§8), and the messages of the extensions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

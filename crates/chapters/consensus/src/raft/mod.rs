@@ -80,18 +80,18 @@ mod transfer;
 
 use std::sync::Arc;
 
-use lightcone_building_blocks::replicated::{Command, Config, Entry, Index, Op, Ret, Term};
 use lightcone_building_blocks::client::Caller;
 use lightcone_building_blocks::hunted;
-use lightcone_sim::call;
-use lightcone_sim::given::Given;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::replicated::{Command, Config, Entry, Index, Op, Ret, Term};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Awaited, Forgery, Info, LogView, Measures, MsgView, Parts, Pictures, Status, View, Words, call,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 
 use server::Step;
 
@@ -101,7 +101,6 @@ pub use messages::{
 };
 pub use params::{Params, Variant};
 pub use state::{Client, Lease, Progress, Reads, Role, Server, Stable, State, WaitingRead};
-
 
 #[derive(Clone, Debug)]
 pub struct Raft {
@@ -149,14 +148,14 @@ impl Protocol for Raft {
         ops: &["put x 1", "get x", "append x 2", "cas x 1 2"],
         operator_ops: &["add-server", "add-learner", "remove-server", "joint", "leave-joint"],
         spoken: &[
-        ("write {}:{}→{}", "change {} from {} to {}"),
-        ("add-server {}", "add server {}"),
-        ("write +({})", "add learner {}"),
-        ("write +{}", "add server {}"),
-        ("write −{}", "remove server {}"),
-        ("add-learner {}", "add learner {}"),
-        ("remove-server {}", "remove server {}"),
-    ],
+            ("write {}:{}→{}", "change {} from {} to {}"),
+            ("add-server {}", "add server {}"),
+            ("write +({})", "add learner {}"),
+            ("write +{}", "add server {}"),
+            ("write −{}", "remove server {}"),
+            ("add-learner {}", "add learner {}"),
+            ("remove-server {}", "remove server {}"),
+        ],
         epoch: "term",
         legend: pictures::LEGEND,
         ..Info::NONE

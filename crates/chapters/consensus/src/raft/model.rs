@@ -1,11 +1,9 @@
 //! The small system that `lightcone explore` searches.
 
-use lightcone_explore::Watched;
 use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched, UNIT};
-use lightcone_sim::explored::LINEARIZABLE;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_explore::Watched;
+use lightcone_sim::exploration::explored::LINEARIZABLE;
+use lightcone_sim::{NodeId, Ns, Scenario};
 
 use super::{Params, Raft, Variant, narrowed};
 

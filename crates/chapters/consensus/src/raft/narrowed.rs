@@ -1,8 +1,8 @@
 //! Prunes the explorer's schedules, to reach bugs that are too deep for a full search.
 
 use lightcone_explore::Narrowed;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Appended, Msg, Raft, Role, Server, State, Timer};
 

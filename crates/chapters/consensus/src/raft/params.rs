@@ -1,8 +1,7 @@
 //! Raft's parameters and deliberately broken variants.
 
 use lightcone_building_blocks::variants;
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Nodes, Ns};
 use serde::{Deserialize, Serialize};
 
 pub(super) const LONGEST_GIVEN: usize = 1_000;

@@ -1,11 +1,10 @@
 //! Pictures of a server's state: election timer, votes, replication, lease, store and log terms.
 
-use lightcone_building_blocks::replicated::Index;
 use lightcone_building_blocks::quorum::majority;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Deadline, Form, Item, Legend, Picture};
-use lightcone_sim::protocol::{Words, Protocol};
-use lightcone_sim::time::Ns;
+use lightcone_building_blocks::replicated::Index;
+use lightcone_sim::protocol::Words;
+use lightcone_sim::protocol::pictures::{Deadline, Form, Item, Legend, Picture};
+use lightcone_sim::{NodeId, Ns};
 
 use super::messages::Timer;
 use super::state::{Role, Server, Stable};

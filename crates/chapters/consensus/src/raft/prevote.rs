@@ -9,7 +9,7 @@
 //! the real votes alone.
 
 use lightcone_building_blocks::quorum::Vote;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Set;
 
 use super::Variant;

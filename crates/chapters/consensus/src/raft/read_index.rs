@@ -11,7 +11,7 @@
 use std::sync::Arc;
 
 use lightcone_building_blocks::replicated::{ApplyResult, Request};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::facts::ExtensionFact as Fact;
 use super::messages::{Answer, Heartbeat, HeartbeatReply, Msg, Reply};

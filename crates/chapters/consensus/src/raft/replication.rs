@@ -1,7 +1,7 @@
 //! Log replication and the commit rule (§5.3, §5.4.2).
 
 use lightcone_building_blocks::replicated::{Command, Entry, Index, Sent};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::Variant;
 use super::facts::{FollowerFact, LeaderFact};

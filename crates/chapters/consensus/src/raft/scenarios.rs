@@ -1,8 +1,8 @@
 //! The default scenario and the examples. With the default seed, C wins the first election. The tests run each example.
 
-use lightcone_sim::ids::{MsgId, NodeId, TimerId};
-use lightcone_sim::scenario::{Action, ClockSpec, Scenario, WeightedOp, Workload, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{MsgId, TimerId};
+use lightcone_sim::scenario::{ClockSpec, WeightedOp, Workload, WorkloadMode};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use serde_json::Value;
 
 const A: NodeId = NodeId::server(0);

@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use lightcone_building_blocks::replicated::{ApplyResult, Command, Entry, Index, Log, Request, Ret, Term};
-use lightcone_sim::given::EARLIER_CALL;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::given::EARLIER_CALL;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::{ExtensionFact, ServerFact as Fact};
 use super::messages::{Answer, Msg, Reply, Timer};

@@ -9,8 +9,7 @@
 use std::sync::Arc;
 
 use lightcone_building_blocks::replicated::{LastMembers, Log, Sent, Snapshot};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::facts::ExtensionFact as Fact;
 use super::messages::{AppendEntriesReply, Appended, InstallSnapshot, Msg, Timer};

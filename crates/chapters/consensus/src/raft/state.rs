@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use lightcone_building_blocks::client::Calls;
 use lightcone_building_blocks::replicated::{Index, Log, Machine, Op, Request, Serial, Snapshot, Term};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 /// A node's durable state. The first three fields are Figure 2's "persistent state on all servers".
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -6,7 +6,7 @@
 //! other servers vote by the usual rules, so the transfer is safe. The leader must give up its lease, however, since
 //! the target can be elected before the lease expires (§6.4.1).
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::facts::ExtensionFact as Fact;
 use super::messages::{Answer, Msg, TimeoutNow, Timer};

@@ -1,7 +1,7 @@
 //! The acceptor: it votes once, and reports its vote to a recovery.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Msg, Value, Variant, Vote};
 

@@ -1,10 +1,11 @@
 //! The client: proposes, counts votes, and recovers from an undecided vote.
 
 use itertools::Itertools;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::{Map, sort};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Client, Msg, Op, Ret, Value, Vote};
 

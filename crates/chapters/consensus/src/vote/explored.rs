@@ -1,9 +1,9 @@
 //! State invariants.
 
 use itertools::Itertools;
-use lightcone_sim::explored::{Broken, Explored, Milestone, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::monitors::{AGREEMENT, DECIDABLE, NONTRIVIALITY, split};
 use super::{Client, State, Vote};

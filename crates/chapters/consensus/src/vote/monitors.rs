@@ -1,10 +1,10 @@
 //! Consensus properties: learners agree, learn only proposed values, and can still learn a value.
 
 use itertools::Itertools;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{NodeId, Protocol};
 
 use super::{Op, State, Value, Vote};
 
@@ -18,7 +18,7 @@ pub(super) const DECIDABLE: &str = "still decidable";
 pub(super) fn all() -> Vec<Box<dyn Monitor<Vote>>> {
     // Keep only the generated agreement monitor. The other two properties have hand-written monitors, which remember
     // proposals and votes even after a node has lost them.
-    let mut monitors = lightcone_sim::explored::monitors::<Vote>();
+    let mut monitors = lightcone_sim::exploration::explored::monitors::<Vote>();
     monitors.retain(|monitor| monitor.name() == AGREEMENT);
     monitors.push(Box::<Nontriviality>::default());
     monitors.push(Box::<Decidable>::default());

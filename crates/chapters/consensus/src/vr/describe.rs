@@ -4,8 +4,8 @@ use itertools::Itertools;
 use lightcone_building_blocks::one_log;
 use lightcone_building_blocks::replicated::{ApplyResult, Index, command_text};
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::Picture;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::pictures::Picture;
 use lightcone_sim::protocol::{MsgView, View, Weight};
 
 use super::messages::{Body, Held, Msg};

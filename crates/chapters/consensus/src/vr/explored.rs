@@ -4,9 +4,11 @@ use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::one_log::{self, NOTHING_LOST, ONE_ORDER};
 use lightcone_building_blocks::replicated::{Index, store};
-use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Object, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{
+    Broken, Explored, Milestone, Modelled, Object, Setting, System, World,
+};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Params, State, Status, Variant, Vr};
 

@@ -51,18 +51,16 @@ mod scenarios;
 mod view_change;
 
 use lightcone_building_blocks::client::{Call, Caller};
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::one_log::{self, LogState, OneLog};
 use lightcone_building_blocks::replicated::{Op, Ret, Serial};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, View};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Info, LogView, Measures, MsgView, Parts, Pictures, View, Words, call,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
 pub use messages::{Body, Held, Msg, Nonce, Restarts, Timer};

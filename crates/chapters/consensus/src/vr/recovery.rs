@@ -5,9 +5,8 @@
 //! et al., 2017). A recovering replica first asks the others for its own count, increments it, and then sends RECOVERY.
 
 use lightcone_building_blocks::replicated::{Index, Log};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::RecoveryFact as Fact;
 use super::messages::{Body, Nonce, Restarts, Timer};

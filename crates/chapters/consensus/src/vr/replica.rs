@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use lightcone_building_blocks::quorum::{majority, reached_by};
-use lightcone_building_blocks::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Term};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_building_blocks::replicated::{
+    ApplyResult, Command, Entry, Index, Log, Machine, Request, Term,
+};
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::{NormalFact as Fact, RecoveryFact, TransferFact};
 use super::messages::{Body, Held, Msg, Restarts, Timer};

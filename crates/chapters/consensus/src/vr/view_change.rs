@@ -1,7 +1,7 @@
 //! The view change (§4.2): when the primary is silent, the next replica takes its place.
 
 use lightcone_building_blocks::replicated::{Index, Log};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::Variant;

@@ -3,11 +3,9 @@
 
 use std::sync::Arc;
 
-use lightcone_building_blocks::replicated;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_building_blocks::replicated::{ApplyResult, Index, Request, Serial};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_building_blocks::replicated::{self, ApplyResult, Index, Request, Serial};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::messages::{Answer, ClientRequest, Msg, Timer};
 use super::op::Op;

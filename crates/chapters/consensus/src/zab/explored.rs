@@ -4,10 +4,10 @@ use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::one_log::{self, NOTHING_LOST, ONE_ORDER, OneLog};
 use lightcone_building_blocks::replicated::Index;
-use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Set;
 
 use super::{Params, Role, Stable, State, Variant, Zab};

@@ -6,9 +6,9 @@ use std::hash::Hash;
 
 use lightcone_building_blocks::replicated::{Command, Index};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 
 use super::Variant;
 use super::leader::Phase;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_building_blocks::quorum::{majority, reached_by};
 use lightcone_building_blocks::replicated::{Command, Entry, Index, Request, Term};
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::Variant;

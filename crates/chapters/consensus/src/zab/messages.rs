@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lightcone_building_blocks::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {

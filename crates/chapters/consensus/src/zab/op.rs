@@ -5,7 +5,6 @@ use std::str::FromStr;
 
 use lightcone_building_blocks::replicated;
 
-
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     Store(replicated::Op),

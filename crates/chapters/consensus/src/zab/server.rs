@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_building_blocks::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Ret, Serial};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank, call_words};
+use lightcone_building_blocks::replicated::{
+    ApplyResult, Command, Entry, Index, Log, Machine, Request, Ret, Serial,
+};
+use lightcone_sim::protocol::{Rank, call_words};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::leader::LeaderState;
 use super::messages::{Answer, ClientRequest, Held, Msg, Syncing, Timer};

@@ -1,9 +1,6 @@
 use lightcone_consensus::bully::Bully;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, LinkSpec};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::*;
 use lightcone_test_data::sample;
 

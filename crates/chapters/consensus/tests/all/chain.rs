@@ -1,9 +1,6 @@
 use lightcone_consensus::chain::Chain;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry};
 use lightcone_story::clients::{answers, cut, op};
 use lightcone_story::*;
 

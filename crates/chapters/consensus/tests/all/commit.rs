@@ -1,9 +1,7 @@
 //! Tests of Paxos Commit: message counts and delays match the paper, and one crash does not block a transaction.
 
 use lightcone_consensus::commit::Commit;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{A, B, C, Played, example, play, quiet, with, with_script};
 
 use crate::open;

@@ -1,10 +1,9 @@
 use lightcone_consensus::corfu::Corfu;
 use lightcone_consensus::humming::Humming;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::clients::{answers, cut};
 use lightcone_story::*;
 

@@ -1,7 +1,7 @@
 use lightcone_consensus::fast::Fast;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::{Latency, LinkSpec};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{Played, example, play, quiet, with, with_script};
 
 use crate::open;

@@ -1,7 +1,6 @@
 use lightcone_consensus::generalized::Generalized;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{NodeId, Ns};
 use lightcone_story::{A, Played, example, play, with};
 
 const TWO_KEYS: &str = "Two keys: nothing collides";

@@ -18,8 +18,7 @@ mod vote;
 mod vr;
 mod zab;
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 fn entry(protocol: &str) -> ProtocolEntry {
     lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == protocol).unwrap().entry

@@ -1,8 +1,6 @@
 use lightcone_consensus::multi::Multi;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{Played, play, quiet, with, with_script};
 
 use crate::open;

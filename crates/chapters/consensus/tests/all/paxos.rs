@@ -1,12 +1,9 @@
 use std::collections::BTreeSet;
 
-use lightcone_sim::Run;
 use lightcone_consensus::paxos::Paxos;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::PendingItem;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 use lightcone_story::*;
 use lightcone_test_data::sample;
 

@@ -1,10 +1,8 @@
 use lightcone_check::Model;
 use lightcone_consensus::pbft::Pbft;
-use lightcone_sim::ids::{EntryId, EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Entry, How, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EntryId, EventId};
+use lightcone_sim::scenario::{Entry, How, WeightedOp};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::clients::{answers, is, op};
 use lightcone_story::shared_log::served_at_last;
 use lightcone_story::*;

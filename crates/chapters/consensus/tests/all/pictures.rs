@@ -2,11 +2,9 @@ use lightcone_consensus::multi::Multi;
 use lightcone_consensus::paxos::Paxos;
 use lightcone_consensus::pbft::Pbft;
 use lightcone_consensus::raft::Raft;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Form, Item, Standing};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::{Form, Item, Standing};
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::clients::{cut, op};
 use lightcone_story::{Played, play, quiet, with_script};
 

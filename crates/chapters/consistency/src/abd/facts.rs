@@ -3,8 +3,9 @@
 use ecow::EcoString;
 use lightcone_building_blocks::register::Op;
 use lightcone_building_blocks::words::{self, TextOr};
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::protocol::{Rank, call_words};
 
 use super::{Abd, Phase, Running, TRIES, Tag, Tagged, majority, tag_text};

@@ -13,19 +13,19 @@
 //! is then regular, but not atomic (Lamport, *On Interprocess Communication*, 1986).
 
 use ecow::EcoString;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use lightcone_building_blocks::tree::TreeSet;
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words, call,
+};
+use lightcone_sim::scenario::{Latency, LinkSpec};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use facts::{CoordinatorFact as Fact, ReplicaFact};
 

@@ -19,20 +19,19 @@
 //! - `primary`: the primary's role, and failover;
 //! - [`monitors`]: checks that no acknowledged write is lost.
 
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::list::List;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, LogView, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Info, LogView, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call,
+};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use log::{Disk, Log, Version};

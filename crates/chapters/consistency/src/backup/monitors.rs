@@ -3,7 +3,8 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 

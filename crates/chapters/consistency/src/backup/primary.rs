@@ -4,10 +4,11 @@ use ecow::EcoString;
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::register::{Answer, Op, Ret};
 use lightcone_building_blocks::words::{self, TextOr};
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::log::{Entry, Version};
 use super::{BEAT, Backup, MISSED, Msg, Params, Replication, Timer, refuse};

@@ -2,8 +2,8 @@
 
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::register::{Op, PATIENCE, Ret};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::describe::listed;
 use super::{Causal, Context, Msg, Params, Timer, WriteId};

@@ -2,7 +2,7 @@
 
 use lightcone_building_blocks::register::{describe_answer, describe_ask};
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Context, Disk, Msg, State};

@@ -1,8 +1,7 @@
 //! Example scenarios.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, LinkSpec};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::Causal;
 

@@ -26,20 +26,18 @@
 use std::fmt;
 
 use ecow::EcoString;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::register::{Op, Ret};
 use lightcone_building_blocks::tree::TreeSet;
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::causality::stamp::version::{Dot, VersionVector};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call};
+use lightcone_sim::scenario::{Latency, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::stamp::version::{Dot, VersionVector};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use client::Client;

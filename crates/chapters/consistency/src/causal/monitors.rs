@@ -1,7 +1,8 @@
 //! Replica invariants, independent of what clients observe.
 
 use ecow::EcoString;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 

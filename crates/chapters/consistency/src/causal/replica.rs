@@ -3,13 +3,13 @@
 use itertools::Itertools;
 use lightcone_building_blocks::register::{Op, Ret};
 use lightcone_building_blocks::words::{self, JoinOr};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
-use lightcone_sim::stamp::version::Dot;
+use lightcone_sim::causality::stamp::version::Dot;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::describe::listed;
 use super::{Causal, Conflict, Context, Disk, Msg, Params, Timer, Write, WriteId};
-
 
 /// A client's request, delayed until the replica has its dependencies.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,11 +3,10 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::register::{Answer, Op, Ret};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::pictures::{Item, Picture};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::facts::CoordinatorFact as Fact;
 use super::{Dynamo, Msg, Params, Stamp, Timer, Written, replica};

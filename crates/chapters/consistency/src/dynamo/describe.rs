@@ -2,7 +2,7 @@
 
 use lightcone_building_blocks::readings::ms;
 use lightcone_building_blocks::register::{describe_answer, describe_ask};
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Disk, Msg, Params, State, Timer, Written};

@@ -1,9 +1,8 @@
 //! Example scenarios.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, LinkSpec};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::Dynamo;
 

@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::{Form, Illustration, Replay, Ring, RingKey};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::{Form, Illustration, Replay, Ring, RingKey};
 
 use super::Dynamo;
 use super::coordinator::ring;

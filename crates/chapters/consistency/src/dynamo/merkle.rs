@@ -9,7 +9,7 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::digest::Digest;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Map;
 
 use super::coordinator::ring;

@@ -25,20 +25,17 @@
 
 use ecow::EcoString;
 use lightcone_building_blocks::digest::Digest;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::register::{Answer, Client, NoStaleRead, Op, Registers, Ret, usual_scenario};
 use lightcone_building_blocks::tree::TreeSet;
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Awaited, Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use coordinator::Coordinator;
 use merkle::Place;

@@ -3,7 +3,8 @@
 use ecow::EcoString;
 use lightcone_building_blocks::register::{Client, Op};
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::{EventId, NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 

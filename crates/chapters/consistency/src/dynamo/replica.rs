@@ -2,10 +2,8 @@
 
 use ecow::EcoString;
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::coordinator::ring;
 use super::facts::ReplicaFact as Fact;

@@ -8,8 +8,9 @@ use lightcone_building_blocks::txn::items::{Items, Key};
 use lightcone_building_blocks::txn::whole::{ActionResult, Op, Ret, Step};
 use lightcone_building_blocks::words::TextOr;
 use lightcone_sim::ids::OpId;
-use lightcone_sim::protocol::{Ctx, Event, Rank, View};
+use lightcone_sim::protocol::{Rank, View};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event};
 
 use super::{Guarantee, Hat, Msg, Params, Stamp, Timer, Version, Write};
 
@@ -57,7 +58,7 @@ enum Waits {
 impl Client {
     pub(super) fn new(ctx: &Ctx<'_, Hat>) -> Client {
         let servers = ctx.server_count().max(1) as u16;
-        let server = lightcone_sim::ids::NodeId::server(ctx.me().number() % servers);
+        let server = lightcone_sim::NodeId::server(ctx.me().number() % servers);
         Client {
             calls: Calls::new(server),
             running: None,

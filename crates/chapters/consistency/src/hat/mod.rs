@@ -21,25 +21,22 @@
 use std::fmt;
 
 use ecow::EcoString;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::txn::items::{Items, Key};
 use lightcone_building_blocks::txn::whole::{Op, Ret};
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::call;
-use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::ids::{MsgId, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words, call};
+use lightcone_sim::scenario::{Latency, WeightedOp};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use client::Client;
 use replica::Replica;
-
 
 pub mod client;
 pub mod replica;

@@ -3,10 +3,10 @@
 use itertools::Itertools;
 use lightcone_building_blocks::txn::items::{Items, Key};
 use lightcone_building_blocks::words::{self, JoinOr};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{Ctx, Event, Rank, View};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::{Rank, View};
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Guarantee, Hat, Msg, Params, Timer, Version, Write};
 

@@ -4,9 +4,10 @@
 use lightcone_building_blocks::txn::items::{Items, Seen as Values};
 use lightcone_building_blocks::txn::language::ReadMode;
 use lightcone_building_blocks::txn::outcome::{Request, TxnOutcome, shown};
-use lightcone_sim::fact::Phrase;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Report, Seen};
+use lightcone_sim::protocol::fact::Phrase;
 use lightcone_sim::sorted::Map;
 
 use super::disk::Disk;

@@ -5,8 +5,8 @@ use lightcone_building_blocks::txn::items::Seen;
 use lightcone_building_blocks::txn::language::{Op, ReadMode};
 use lightcone_building_blocks::txn::outcome::{Request, Txn, TxnOutcome};
 use lightcone_building_blocks::txn::progress::{Next, Progress};
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::messages::{Answer, Body, Msg, Timer};
 use super::{Params, STORE, TxnStore, describe};

@@ -4,8 +4,8 @@ use itertools::Itertools;
 use lightcone_building_blocks::txn::items::{Items, Key, Value};
 use lightcone_building_blocks::txn::language::ReadMode;
 use lightcone_building_blocks::txn::outcome::{Request, TxnOutcome, listed, shown};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::State;

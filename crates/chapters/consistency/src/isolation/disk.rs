@@ -2,7 +2,7 @@
 
 use lightcone_building_blocks::txn::items::{Key, Value};
 use lightcone_building_blocks::txn::outcome::TxnOutcome;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Map;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

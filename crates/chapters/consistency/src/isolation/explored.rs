@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::txn::outcome::TxnOutcome;
-use lightcone_sim::explored::{Broken, Explored, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::monitors::CONSTRAINT;
 use super::{STORE, State, TxnStore};

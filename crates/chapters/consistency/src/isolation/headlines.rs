@@ -4,8 +4,8 @@ use itertools::Itertools;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::language::ReadMode;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Request, listed, shown};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::disk::{Disk, Version};
 use super::levels::{Duration, Level, LockRequest, Mode};

@@ -5,7 +5,6 @@ use lightcone_building_blocks::txn::language::ReadMode;
 use lightcone_building_blocks::txn::outcome::Request;
 use serde::{Deserialize, Serialize};
 
-
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {

@@ -1,9 +1,8 @@
 //! Messages between clients and the store.
 
 use lightcone_building_blocks::txn::items::Seen;
-use lightcone_building_blocks::txn::outcome::{TxnOutcome, Request, Txn};
-use lightcone_sim::ids::NodeId;
-
+use lightcone_building_blocks::txn::outcome::{Request, Txn, TxnOutcome};
+use lightcone_sim::NodeId;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {

@@ -22,19 +22,15 @@
 //! another client may wait that long for each crashed client. Locks are granted whenever they do not conflict with a
 //! held lock, so readers can starve a writer.
 
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::txn::items::Constraint;
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use client::Client;
 use disk::Disk;
@@ -55,7 +51,6 @@ mod scenarios;
 pub mod store;
 
 pub use levels::Level;
-
 
 pub const STORE: NodeId = NodeId::server(0);
 

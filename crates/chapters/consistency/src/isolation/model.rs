@@ -1,7 +1,7 @@
 //! The small system that `lightcone explore` searches.
 
 use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use super::{Level, Params, TxnStore};
 

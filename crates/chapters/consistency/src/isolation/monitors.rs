@@ -6,7 +6,6 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use super::anomalies::Anomalies;
 use super::{STORE, TxnStore};
 
-
 /// Committed data satisfies the application's constraint. Weak isolation can violate this even if each transaction
 /// alone preserves it.
 pub const CONSTRAINT: &str = "constraint";

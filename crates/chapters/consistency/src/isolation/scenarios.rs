@@ -4,10 +4,8 @@
 //! begins at 150 ms and is done by then, unless it has to wait.
 
 use itertools::Itertools;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use super::{Level, TxnStore};
 

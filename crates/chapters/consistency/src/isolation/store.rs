@@ -4,14 +4,12 @@ use itertools::Itertools;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::language::ReadMode;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Request, Txn, TxnOutcome};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::levels::{Duration, Level, LockRequest, Mode};
 use super::messages::{Answer, Body, Msg, Timer};
 use super::{Params, TxnStore, headlines};
-
 
 /// The store's volatile state. A crash aborts all open transactions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

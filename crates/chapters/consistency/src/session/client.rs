@@ -3,14 +3,12 @@
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::register::{Op, PATIENCE, Ret};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_sim::protocol::View;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::database::{Vector, Wid, in_words, join, last_writes};
 use super::{Msg, Params, RequestId, Session, Timer};
-
 
 /// The delay before retrying when all servers were behind.
 const PAUSE: Ns = Ns::ms(50);

@@ -5,10 +5,10 @@ use itertools::Itertools;
 use lightcone_building_blocks::register::{Op, Ret};
 use lightcone_building_blocks::tree::TreeSet;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::protocol::{Ctx, Rank, View};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::{Rank, View};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Msg, RequestId, Session};
 

@@ -16,21 +16,17 @@
 //! [`database`] is the server side and [`client`] the session. [`monitors`] checks all four guarantees, whether or not
 //! they are enabled.
 
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::register::{self, Op, Ret};
-use lightcone_sim::call;
-use lightcone_sim::ids::{Nodes, OpId};
+use lightcone_building_blocks::{hunted, params};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Legend, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::{Legend, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words, call};
+use lightcone_sim::{Ctx, Event, Nodes, Ns, Protocol, Scenario};
 
 use client::Client;
 use database::{Database, Vector, Wid, in_words};
-
 
 pub mod client;
 pub mod database;
@@ -104,13 +100,13 @@ impl Protocol for Session {
         opens_with: &["tidy"],
         ops: &["put x 1", "put y 1", "get x", "get y"],
         legend: Legend {
-        columns: &[
-            ("store", "The server's value of each key, with its version."),
-            ("has written", "The client has made these writes in its session."),
-            ("has read", "The client's reads in its session depend on these writes."),
-        ],
-        ..Legend::EMPTY
-    },
+            columns: &[
+                ("store", "The server's value of each key, with its version."),
+                ("has written", "The client has made these writes in its session."),
+                ("has read", "The client's reads in its session depend on these writes."),
+            ],
+            ..Legend::EMPTY
+        },
         ..Params::INFO
     };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();

@@ -2,7 +2,8 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::register::Op;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::call_words;
 use lightcone_sim::sorted::Map;

@@ -1,14 +1,12 @@
-use lightcone_sim::protocol::default_scenario;
 use lightcone_check::Model;
 use lightcone_consistency::abd::Abd;
 use lightcone_consistency::backup::Backup;
 use lightcone_consistency::session::Session;
 use lightcone_consistency::single::Single;
-use lightcone_sim::ids::{MsgId, NodeId, TimerId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{MsgId, TimerId};
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, ProtocolEntry, Scenario};
 use lightcone_story::clients::{answers, cut, is, op};
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::*;

@@ -4,15 +4,13 @@
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
 use std::collections::BTreeMap;
 
-use lightcone_sim::Run;
 use lightcone_check::{Data, Model, runs};
 use lightcone_consistency::isolation::{Level, TxnStore};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Guarantee;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Guarantee;
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Run, Scenario};
 use lightcone_story::clients::holds;
 use lightcone_story::hunted::failure;
 use lightcone_story::{A, CALM, Played, example, play, quiet, trouble, with};

@@ -16,14 +16,16 @@ use lightcone_building_blocks::connection::Connected;
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::params;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, LogItem, LogView, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{
+    Info, LogItem, LogView, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words,
+};
+use lightcone_sim::scenario::{WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub type Stream = Connected<Deposits>;
 

@@ -1,7 +1,8 @@
 //! Account invariants.
 
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
 

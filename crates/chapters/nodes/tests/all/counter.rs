@@ -1,9 +1,8 @@
 use lightcone_nodes::counter::Counter;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 fn two_at_once() -> Scenario {

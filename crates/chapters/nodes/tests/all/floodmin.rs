@@ -4,11 +4,10 @@
 use std::collections::BTreeSet;
 
 use lightcone_nodes::floodmin::FloodMin;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::{Latency, Timing};
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 const NODES: u16 = 4;

@@ -1,8 +1,6 @@
-use lightcone_sim::protocol::default_scenario;
 use lightcone_nodes::metrics::Metrics;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 const CLIENT: NodeId = NodeId::client(0);

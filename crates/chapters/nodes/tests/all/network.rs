@@ -2,11 +2,10 @@
 
 use lightcone_nodes::ping::Ping;
 use lightcone_nodes::two_generals::TwoGenerals;
-use lightcone_sim::ids::{EntryId, MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Entry, Latency, LinkSpec, Reorder, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EntryId, MsgId};
+use lightcone_sim::scenario::{Entry, Latency, LinkSpec, Reorder, Timing};
 use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 fn calm() -> Scenario {

@@ -1,9 +1,6 @@
-use lightcone_sim::Run;
 use lightcone_nodes::oral::Oral;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, How, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::How;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 use lightcone_story::*;
 
 const D: NodeId = NodeId::server(3);

@@ -2,10 +2,7 @@
 
 use lightcone_nodes::processes::Processes;
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, ProtocolEntry};
 use lightcone_story::*;
 
 const END: Ns = Ns::ms(300);

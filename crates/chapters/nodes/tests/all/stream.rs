@@ -1,10 +1,6 @@
-use lightcone_sim::protocol::default_scenario;
-use lightcone_sim::Run;
 use lightcone_nodes::stream::Stream;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 use lightcone_story::*;
 
 const CLIENT: NodeId = NodeId::client(0);
@@ -108,7 +104,8 @@ fn numbers_on_top_repair_it() {
 
 #[test]
 fn whoever_does_not_send_again_loses_and_cannot_tell_what() {
-    let story = play::<Stream>(with(with(default_scenario::<Stream>(None), "resend", false), "numbers", false));
+    let story =
+        play::<Stream>(with(with(default_scenario::<Stream>(None), "resend", false), "numbers", false));
     assert_eq!(story.broken(), [""; 0]);
     let unanswered = story.answers().iter().filter(|answer| answer.is_none()).count();
     let balance: usize = last(&story, A, "balance").parse().expect("a number");
@@ -155,7 +152,7 @@ fn a_server_that_has_crashed_resets_what_it_no_longer_knows() {
 fn two_who_ask_at_once_share_one_connection() {
     use lightcone_building_blocks::connection::Connected;
     use lightcone_nodes::two_generals::TwoGenerals;
-    use lightcone_sim::run::Run;
+    use lightcone_sim::Run;
     use lightcone_sim::session::Progress;
     for seed in 1..=40 {
         let mut scenario = Scenario { seed, ..TwoGenerals::scenario(None) };

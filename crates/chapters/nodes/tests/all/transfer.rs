@@ -1,9 +1,7 @@
-use lightcone_sim::Run;
 use lightcone_nodes::transfer::Transfer;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, How, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::scenario::How;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);
@@ -137,7 +135,7 @@ fn bad_settings_and_orders_are_refused() {
     for scenario in [Transfer::scenario(Some(2)), with(Transfer::scenario(None), "patience", 0)] {
         assert!(Run::<Transfer>::start(scenario).is_err());
     }
-    let entry = lightcone_sim::registry::ProtocolEntry::of::<Transfer>();
+    let entry = lightcone_sim::ProtocolEntry::of::<Transfer>();
     for text in ["", "pay", "pay 1 to", "pay x to 7", "pay 1 to 9999999", "pay 1 into 7", "pay -1 to 7"] {
         assert!((entry.check_op)(text).is_err(), "{text}");
     }

@@ -1,6 +1,7 @@
 //! Id generation on the client.
 
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::Ctx;
+use lightcone_sim::protocol::Rank;
 use serde::{Deserialize, Serialize};
 
 use super::{Ids, State, Variant};

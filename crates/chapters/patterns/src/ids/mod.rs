@@ -14,16 +14,17 @@ use lightcone_building_blocks::digest::{Digest, digest};
 use lightcone_building_blocks::tree::TreeSet;
 use lightcone_building_blocks::words::TextOr;
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World, monitors};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::exploration::explored::{
+    Broken, Explored, Milestone, Modelled, Setting, System, World, monitors,
+};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Form, Item, Picture};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Form, Item, Picture};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 use self::generator::{Scheme, WORKERS_MAX, flake_parts};

@@ -7,9 +7,9 @@ use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::{Action, Block, Immutable, Msg, Name, Root, Slot, Variant};
 use crate::calls::{NO_ANSWER, Op, Timer};

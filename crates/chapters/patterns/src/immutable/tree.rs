@@ -1,7 +1,7 @@
 //! The trees of the last roots that writers have proposed, with the blocks that they share.
 
 use itertools::Itertools;
-use lightcone_sim::illustration::{Form, Illustration, Replay, Tone, Vertex};
+use lightcone_sim::protocol::illustration::{Form, Illustration, Replay, Tone, Vertex};
 
 use super::{Immutable, Msg, Name, Slot};
 use crate::parts::{A, counted};

@@ -1,8 +1,8 @@
 //! The invariant, and the small system for the explorer.
 
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
 
 use super::{Migration, Params, Phase, Strategy, Variant};
 use crate::parts::{self, A, B, C, RESEND, disk_of};

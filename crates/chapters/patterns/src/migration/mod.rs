@@ -14,15 +14,16 @@ use itertools::Itertools;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::words::JoinOr;
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::explored::monitors;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::exploration::explored::monitors;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
-use lightcone_sim::scenario::{self, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call_words,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 pub use self::store::{Guard, Row};
@@ -147,7 +148,7 @@ impl Migration {
         let ops = ["put k{zipf:4} {c}{n}", "get k{zipf:4}"];
         let mut usual = parts::scenario(Self::NAME, nodes.unwrap_or(3), 4, &ops);
         let op = "migrate".to_owned();
-        usual.push(Ns::s(1), scenario::Action::Op { client: NodeId::client(0), op, node: None });
+        usual.push(Ns::s(1), lightcone_sim::Action::Op { client: NodeId::client(0), op, node: None });
         usual
     }
 

@@ -2,8 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Migration, Msg, Strategy, Variant};
 use crate::parts::counted;

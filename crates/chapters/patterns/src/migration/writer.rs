@@ -1,8 +1,8 @@
 //! A writer sends each write to one store and then to the other. It runs in each client, or in the wrapper.
 
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Rank};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId, Ns};
 
 use super::{Guard, Migration, Msg, Phase, State, Strategy, Variant, Wait};
 use crate::calls::{NO_ANSWER, Timer, after};

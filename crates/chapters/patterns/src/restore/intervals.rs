@@ -1,8 +1,8 @@
 //! Payments and backups over time, with the scheduled backups that failed without a message.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::illustration::{Form, Illustration, Intervals, Point, Replay, Row, Tone};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::{Form, Illustration, Intervals, Point, Replay, Row, Tone};
 use lightcone_sim::trace::{EventKind, EventRecord};
 
 use super::{Action, Msg, Restore};

@@ -18,16 +18,17 @@ use std::collections::VecDeque;
 use itertools::Itertools;
 use lightcone_building_blocks::words::{JoinOr, TextOr};
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call_words,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, B, C, RESEND, counted, disk_of, message, role, within};
@@ -337,10 +338,10 @@ impl Protocol for Restore {
         operator_ops: &["delete-all", "backup", "restore"],
         buttons: &["pay 1 3", "delete-all", "restore 1"],
         spoken: &[
-        ("pay {} {}", "pay from account {} to {}"),
-        ("delete-all", "delete all"),
-        ("restore {}", "restore backup {}"),
-    ],
+            ("pay {} {}", "pay from account {} to {}"),
+            ("delete-all", "delete all"),
+            ("restore {}", "restore backup {}"),
+        ],
         ..Params::INFO
     };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();

@@ -19,16 +19,17 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_building_blocks::words::JoinOr;
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
-use lightcone_sim::scenario::{self, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call_words,
+};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use self::placement::Placement;
 pub use self::store::Shard;
@@ -152,7 +153,7 @@ impl Sharding {
         let mut usual = parts::scenario(Self::NAME, servers, 5, &["get {zipf:12}", "put {zipf:12} {c}{n}"]);
         if servers >= 5 {
             let op = "add-server E".to_owned();
-            usual.push(Ns::s(1), scenario::Action::Op { client: NodeId::client(0), op, node: None });
+            usual.push(Ns::s(1), lightcone_sim::Action::Op { client: NodeId::client(0), op, node: None });
         }
         usual
     }
@@ -293,12 +294,12 @@ impl Protocol for Sharding {
         operator_ops: &["add-server", "remove-server", "compact"],
         buttons: &["add-server E", "put 1 {n}", "get 1"],
         spoken: &[
-        ("put {} {}", "write key {}={}"),
-        ("get {}", "read key {}"),
-        ("grow {} {}", "grow key {} by {}"),
-        ("add-server {}", "add server {}"),
-        ("remove-server {}", "remove server {}"),
-    ],
+            ("put {} {}", "write key {}={}"),
+            ("get {}", "read key {}"),
+            ("grow {} {}", "grow key {} by {}"),
+            ("add-server {}", "add server {}"),
+            ("remove-server {}", "remove server {}"),
+        ],
         ..Params::INFO
     };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();

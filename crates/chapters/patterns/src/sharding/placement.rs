@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use itertools::Itertools;
 use lightcone_building_blocks::digest::Digest;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

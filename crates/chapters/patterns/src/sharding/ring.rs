@@ -1,8 +1,9 @@
 //! The hash ring of the router's map, and the keys that its last change moved.
 
 use itertools::Itertools;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::illustration::{Form, Illustration, Replay, Ring, RingKey};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::protocol::illustration::{Form, Illustration, Replay, Ring, RingKey};
 
 use super::placement::{key_hash, ring};
 use super::{Msg, Sharding};

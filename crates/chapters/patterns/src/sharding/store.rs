@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, VecDeque};
 
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::{Rank, call_words};
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::{Action, Disk, Map, Msg, Sharding, Variant, Wait};
 use crate::calls::{Op, Timer, after};

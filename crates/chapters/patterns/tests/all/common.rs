@@ -1,11 +1,10 @@
 use std::collections::BTreeMap;
 
 use itertools::{Itertools, iproduct};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::protocol::default_scenario;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 use lightcone_story::hunted::failure;
 use lightcone_story::{Played, play};
 use serde_json::Value;

@@ -1,7 +1,5 @@
 use lightcone_patterns::ids::Ids;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::play;
 use serde_json::json;
 

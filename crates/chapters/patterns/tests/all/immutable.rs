@@ -1,7 +1,5 @@
 use lightcone_patterns::immutable::Immutable;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::{A, B, C, play};
 use serde_json::json;
 

@@ -1,8 +1,7 @@
 use itertools::Itertools;
 use lightcone_patterns::migration::Migration;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{A, B, C, play};
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 use lightcone_patterns::protocols;
 use lightcone_patterns::sharding::Sharding;
-use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::Protocol;
+use lightcone_sim::protocol::promise::Guarantee::{self, Invariant, Model};
 use lightcone_story::hunted::{breaking, hunt_of};
 use lightcone_story::{open_with, with};
 

@@ -1,7 +1,6 @@
 use lightcone_patterns::reconcile::Reconcile;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{A, B, play};
 use serde_json::json;
 

@@ -1,7 +1,6 @@
 use itertools::Itertools;
 use lightcone_patterns::recovery::Recovery;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 use lightcone_story::{A, B, play};
 use serde_json::json;
 

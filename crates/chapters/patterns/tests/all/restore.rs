@@ -1,7 +1,6 @@
 use lightcone_patterns::restore::Restore;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{A, B, C, play};
 use serde_json::json;
 

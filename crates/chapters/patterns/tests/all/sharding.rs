@@ -1,8 +1,7 @@
 use itertools::Itertools;
 use lightcone_patterns::sharding::{Placement, Sharding};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{A, B, C, play};
 use serde_json::json;
 

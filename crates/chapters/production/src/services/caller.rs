@@ -9,9 +9,9 @@ use std::collections::VecDeque;
 use lightcone_building_blocks::load::agenda::Agenda;
 use lightcone_building_blocks::load::backoff::{self, Jitter};
 use lightcone_building_blocks::load::chunked::Chunked;
+use lightcone_sim::Ns;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::time::Ns;
 
 use super::Step;
 use super::link::{Link, TriedServers};

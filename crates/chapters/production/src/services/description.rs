@@ -5,8 +5,8 @@
 use lightcone_building_blocks::load::backoff::Jitter;
 use lightcone_building_blocks::load::balancer::Pick;
 use lightcone_building_blocks::load::queue::Order;
+use lightcone_sim::Ns;
 use lightcone_sim::scenario::Latency;
-use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

@@ -1,8 +1,7 @@
 //! The default scenario and the examples.
 
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Latency, Scenario, WeightedOp, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, WeightedOp, WorkloadMode};
+use lightcone_sim::{Ns, Protocol, Scenario};
 use serde_json::{Value, json};
 
 use super::Services;

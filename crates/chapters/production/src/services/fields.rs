@@ -1,8 +1,8 @@
 //! The fields of a description as data: forms, error messages and the manual all use these tables.
 
+use lightcone_sim::Ns;
 use lightcone_sim::scenario::shorthand::times_to_ns;
 use lightcone_sim::scenario::{Latency, spelling};
-use lightcone_sim::time::Ns;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

@@ -5,7 +5,7 @@ use lightcone_building_blocks::load::breaker::Breaker;
 use lightcone_building_blocks::load::budget::Budget;
 use lightcone_building_blocks::load::cache::Cache;
 use lightcone_building_blocks::load::chunked::Chunked;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use super::description::Load;
 use super::system::Route;

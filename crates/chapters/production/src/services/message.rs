@@ -2,10 +2,10 @@
 
 use std::fmt::Display;
 
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::numbers::CallResult;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::MsgView;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::CallResult;
+use lightcone_sim::{NodeId, Ns};
 
 use super::op::{Change, Op, Subject};
 

@@ -25,16 +25,15 @@ mod tiers;
 mod warnings;
 
 use lightcone_building_blocks::load::agenda::Agenda;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::{CallResult, Gauge, Served};
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::illustration::{Illustration, Kind, Replay};
+use lightcone_sim::protocol::numbers::{CallResult, Gauge, Served};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use self::caller::{Caller, Origin, Owner};
 use self::description::Params;
@@ -235,21 +234,24 @@ impl Protocol for Services {
     const INFO: Info = Info {
         chapter: crate::CHAPTER,
         params: &[
-        ("clients", "how clients call: timeout, attempts, retry budget and more"),
-        ("tiers", "the tiers of servers: count, workers, work time, queue, calls to other tiers and more"),
-    ],
+            ("clients", "how clients call: timeout, attempts, retry budget and more"),
+            (
+                "tiers",
+                "the tiers of servers: count, workers, work time, queue, calls to other tiers and more",
+            ),
+        ],
         scenario: Some(Self::scenario),
         examples: examples::all,
         fit: Self::fit,
         ops: &[
-        "get 1",
-        "slow db 300%",
-        "slow db 100%",
-        "fail web.1 100%",
-        "fail web.1 0%",
-        "restart db",
-        "rollout web v2",
-    ],
+            "get 1",
+            "slow db 300%",
+            "slow db 100%",
+            "fail web.1 100%",
+            "fail web.1 0%",
+            "restart db",
+            "rollout web v2",
+        ],
         operator_ops: op::VERBS,
         spoken: &[("get", "read")],
         ..Info::NONE

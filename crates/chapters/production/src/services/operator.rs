@@ -1,8 +1,8 @@
 //! A client as an operator: it sends a change to servers, all at once or as a rollout, and waits for their confirmations.
 
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::Step;
 use super::message::{Msg, Timer};

@@ -1,8 +1,8 @@
 //! The life of a server's process: restarts and deploys, injected faults, health checks and feature flags.
 
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::Step;
 use super::description::{Health, Tier};

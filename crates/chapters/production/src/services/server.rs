@@ -5,11 +5,10 @@ use std::collections::VecDeque;
 use lightcone_building_blocks::load::agenda::Agenda;
 use lightcone_building_blocks::load::chunked::Chunked;
 use lightcone_building_blocks::load::queue::{Order, Queue};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::numbers::{CallResult, Served};
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::numbers::{CallResult, Served};
 use lightcone_sim::scenario::Latency;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::Step;
 use super::caller::{Origin, Owner};

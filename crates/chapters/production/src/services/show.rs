@@ -1,8 +1,8 @@
 //! Renders a node's state: its role, gauges, pictures and fields.
 
 use lightcone_building_blocks::load::balancer::Pick;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Status, View, Weight};
 
 use super::Node;

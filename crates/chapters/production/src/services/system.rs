@@ -1,9 +1,8 @@
 //! Resolves the names in a description, and checks constraints that span several fields.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Latency;
-use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
+use lightcone_sim::{NodeId, Ns};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -98,8 +97,7 @@ impl System {
         if flags.len() > 32 {
             return Err(format!("the calls name {} flags; at most 32 are possible", flags.len()));
         }
-        let roles =
-            (0..tiers.len()).map(|place| role(&tiers, place, &flags)).collect::<Result<_, _>>()?;
+        let roles = (0..tiers.len()).map(|place| role(&tiers, place, &flags)).collect::<Result<_, _>>()?;
         check_cycles(&tiers)?;
         Ok(System { roles, flags })
     }

@@ -1,10 +1,12 @@
 //! The system as tiers: their queues at the playhead, and their use shortly before it.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::illustration::{Form, Illustration, Member, Patience, Replay, Tier, Tiers, Tone};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
+use lightcone_sim::protocol::illustration::{
+    Form, Illustration, Member, Patience, Replay, Tier, Tiers, Tone,
+};
 use lightcone_sim::scenario::Latency;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::caller::Owner;
 use super::message::{Msg, Tag};

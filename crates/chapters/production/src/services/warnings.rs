@@ -1,8 +1,8 @@
 //! Warns about settings that are valid but have no effect.
 
 use lightcone_building_blocks::load::balancer::Pick;
-use lightcone_sim::scenario::{Action, Scenario, spelling};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::spelling;
+use lightcone_sim::{Action, Ns, Scenario};
 use serde_json::Value;
 
 use super::description::{CALL, Call, Params, TIER};

@@ -1,13 +1,10 @@
 //! Builds scenarios of `services`, and measures them without a trace.
 
 use lightcone_production::services::Services;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{CallResult, Reading, Served};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
-use lightcone_sim::{registry, validate};
+use lightcone_sim::protocol::numbers::{CallResult, Reading, Served};
+use lightcone_sim::protocol::start_session;
+use lightcone_sim::{NodeId, Ns, Scenario, validate};
 use serde_json::{Value, json};
 
 pub fn exponential(ms: u64) -> Value {
@@ -54,7 +51,7 @@ impl Observer for Results {
 
 pub fn measure(scenario: Scenario) -> Results {
     let until = scenario.until;
-    let mut run = Measured::of(&*registry::start::<Services>(scenario).unwrap()).unwrap();
+    let mut run = Measured::of(&*start_session::<Services>(scenario).unwrap()).unwrap();
     let mut results = Results::default();
     run.run_until(until, u64::MAX, &mut results);
     Results { run: Some(run), ..results }

@@ -1,13 +1,14 @@
 use lightcone_production::services::Services;
 use lightcone_production::services::fields::{CALL, Kind, TIER};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry;
+use lightcone_sim::Protocol;
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::protocol::start_session;
 use serde_json::{Value, json};
 
 use crate::common::system;
 
 fn refusal(clients: Value, tiers: Value) -> Option<String> {
-    registry::start::<Services>(system(1, 1, clients, tiers, json!([]))).err().map(|error| error.to_string())
+    start_session::<Services>(system(1, 1, clients, tiers, json!([]))).err().map(|error| error.to_string())
 }
 
 #[test]
@@ -48,7 +49,7 @@ fn the_tiers_decide_the_servers_and_their_names() {
     assert!(scenario.names.values().eq(["web 1", "web 2", "db"]));
     for servers in 1..=9 {
         assert_eq!(
-            registry::start::<Services>(Services::scenario(Some(servers))).unwrap().scenario().nodes,
+            start_session::<Services>(default_scenario::<Services>(Some(servers))).unwrap().scenario().nodes,
             servers
         );
     }
@@ -85,7 +86,8 @@ fn the_manual_has_every_field() {
 #[test]
 fn operations_read_back_and_wrong_ones_are_refused() {
     let parse = |text: &str| text.parse::<<Services as Protocol>::Op>().map(|op| op.to_string());
-    for text in Services::INFO.ops.iter().chain(&["report", "hang db 5% of keys", "undrain web.2", "flag ads off"])
+    for text in
+        Services::INFO.ops.iter().chain(&["report", "hang db 5% of keys", "undrain web.2", "flag ads off"])
     {
         assert_eq!(parse(text).as_deref(), Ok(*text));
     }

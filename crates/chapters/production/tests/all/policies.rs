@@ -1,7 +1,7 @@
 use lightcone_production::services::Services;
+use lightcone_sim::Protocol;
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry;
+use lightcone_sim::protocol::start_session;
 use lightcone_sim::scenario::WorkloadMode;
 use lightcone_sim::story::Story;
 use serde_json::{Value, json};
@@ -196,7 +196,7 @@ fn the_story_tells_of_two_retries_once_and_then_of_the_breaker() {
     let mut scenario = system(1, 1, clients, json!([{ "name": "db" }]), script);
     scenario.workload.ops.clear();
     let until = scenario.until;
-    let mut run = registry::start::<Services>(scenario).unwrap();
+    let mut run = start_session::<Services>(scenario).unwrap();
     run.run_until(until, 10_000);
 
     let story = Story::of(run.trace());

@@ -1,12 +1,12 @@
 //! Explorer support for Paxos Commit: its property, symmetries and model.
 
 use itertools::Itertools;
-use lightcone_explore::Network;
 use lightcone_building_blocks::model::{Context, Model, Query, ScenarioSearch, Searched};
-use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::single_step::Local;
+use lightcone_explore::Network;
+use lightcone_sim::exploration::explored::{Explored, Milestone, Names, permuted};
+use lightcone_sim::exploration::single_step::Local;
 use lightcone_sim::sorted::sort;
+use lightcone_sim::{NodeId, Nodes};
 
 use super::{Instance, Msg, Params, PaxosCommit, Rule, State};
 use crate::{CONSISTENCY, decided};

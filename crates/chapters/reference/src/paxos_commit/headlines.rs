@@ -1,8 +1,8 @@
 //! The notes and headlines of Paxos Commit. Nothing here is part of the specification.
 
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Instance, PaxosCommit, Rule, State, Value, Vote};
 

@@ -5,14 +5,12 @@
 //! the leader receives the acceptors' messages instantly.
 
 use itertools::Itertools;
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::params;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{hunted, params};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Status, View, Weight, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 
 use crate::{Consistent, HasManagers, LATER, RmState, Rules, SOON, enable, insert, quiet, set};
 
@@ -301,11 +299,7 @@ impl Protocol for PaxosCommit {
     const NAME: &'static str = "paxos_commit";
     const TITLE: &'static str = "Paxos Commit (PaxosCommit)";
     const SUMMARY: &'static str = "Acceptors agree on whether each resource manager is prepared, so a leader that restarts can finish the commit";
-    const INFO: Info = Info {
-        chapter: super::CHAPTER,
-        scenario: Some(Self::scenario),
-        ..Params::INFO
-    };
+    const INFO: Info = Info { chapter: super::CHAPTER, scenario: Some(Self::scenario), ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures();
 
     fn new(params: Params, nodes: Nodes) -> Result<PaxosCommit, String> {

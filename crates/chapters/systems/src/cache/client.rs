@@ -2,9 +2,9 @@
 
 use lightcone_building_blocks::register::{Op, PATIENCE, Ret};
 use lightcone_sim::ids::OpId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, Ns};
 
 use super::describe::pair;
 use super::{Body, Cache, Msg, Timer, Variant};

@@ -1,7 +1,7 @@
 //! The cache: text for lanes, arrows and the inspector.
 
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, View};
 
 use super::servers::Slot;

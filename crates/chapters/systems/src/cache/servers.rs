@@ -3,8 +3,8 @@
 use ecow::EcoString;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_sim::ids::OpId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, Ns};
 
 use super::describe::pair;
 use super::{Body, Cache, Msg, Params, Timer, Value};

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use ecow::{EcoString, eco_format};
-use lightcone_consistency::backup::log::Version;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::register::{self, Answer, PATIENCE, Ret};
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_consistency::backup::log::Version;
+use lightcone_sim::protocol::View;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Failover, Msg, Op, Timer};
 use crate::tally::{Ledger, Tally};

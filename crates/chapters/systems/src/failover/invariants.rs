@@ -1,15 +1,14 @@
 //! Failover's invariants, and a small system to explore.
 
 use ecow::EcoString;
-use lightcone_consistency::backup::log::Version;
-use lightcone_consistency::backup::monitors::AcknowledgedWrites;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::explored::{self, Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
+use lightcone_consistency::backup::log::Version;
+use lightcone_consistency::backup::monitors::AcknowledgedWrites;
+use lightcone_sim::exploration::explored::{self, Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Failover, Params, State, Variant};
 

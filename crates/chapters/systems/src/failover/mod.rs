@@ -14,22 +14,22 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_consistency::backup::log::{Entry, Log, Version};
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::register::{self, Answer};
 use lightcone_building_blocks::tree::TreeSet;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_building_blocks::{hunted, waits};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params, variants, waits};
+use lightcone_consistency::backup::log::{Entry, Log, Version};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Rank, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Info, LogView, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words,
+};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use self::client::Client;
 pub use self::primary::Primary;

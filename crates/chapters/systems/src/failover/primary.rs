@@ -1,15 +1,15 @@
 //! The primary takes writes, and decides when to acknowledge them.
 
 use itertools::Itertools;
-use lightcone_consistency::backup::log::Entry;
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::register::{self, Answer, Ret};
 use lightcone_building_blocks::words::{TextOr, servers};
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_consistency::backup::log::Entry;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::{BEAT, Failover, Msg, Op, Params, Timer, read};
 use crate::captions::{agreeing, counted};

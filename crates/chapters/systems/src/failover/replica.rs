@@ -1,14 +1,14 @@
 //! A replica copies and applies the primary's log, and takes part in an election when the primary falls silent.
 
-use lightcone_consistency::backup::log::{Log, Version};
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::register::{self, Answer, Ret};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
+use lightcone_consistency::backup::log::{Log, Version};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::fact::Count;
+use lightcone_sim::protocol::{Rank, call_words};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::{Disk, Failover, Msg, Op, Timer, Variant, read};
 use crate::captions::{counted, few};

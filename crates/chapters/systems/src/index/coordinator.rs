@@ -2,10 +2,11 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::fact::Count;
+use lightcone_sim::protocol::{Rank, call_words};
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Document, Index, Msg, Op, Ret, Timer, Variant, listed};
 use crate::captions::{agreeing, counted};

@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::Protocol;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
 
 use super::{Index, Op, Params, Ret, State, Variant, listed};
 

@@ -17,22 +17,23 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_consistency::search::AGGREGATOR;
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::list::List;
-use lightcone_building_blocks::waits;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::explored;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{params, variants, waits};
+use lightcone_consistency::search::AGGREGATOR;
+use lightcone_sim::exploration::explored;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
-use lightcone_sim::scenario::{Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call_words,
+};
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use self::coordinator::Coordinator;
 use crate::captions::{agreeing, counted, few};

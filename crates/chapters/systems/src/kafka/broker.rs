@@ -1,8 +1,8 @@
 //! A broker: obeys the controller, and follows the leader.
 
 use lightcone_building_blocks::list::List;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, LocalNs};
 
 use super::leader::Leader;
 use super::{Answer, BEAT, Fetch, Kafka, Metadata, Msg, Record, Stable, Timer, Variant, headlines};

@@ -1,8 +1,7 @@
 //! The controller: chooses the leader, and has the last word on the ISR.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Kafka, Metadata, Msg, SESSION, Timer, headlines};
 

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::pictures::{Item, Picture};
+use lightcone_sim::protocol::pictures::{Item, Picture};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::{Answer, Broker, Fetch, Metadata, Msg, Op, Stable, State};

@@ -1,7 +1,8 @@
 //! Headings and notes for the controller's decisions. A decision and its adoption share one topic.
 
 use lightcone_building_blocks::words::{TextOr, servers};
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::Ctx;
+use lightcone_sim::protocol::Rank;
 
 use super::{Kafka, Metadata};
 use crate::captions::agreeing;

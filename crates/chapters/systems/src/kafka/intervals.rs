@@ -1,8 +1,10 @@
 //! The brokers' logs on the axis of offsets, with the records that each broker has recently lost.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::{Form, Illustration, Interval, Intervals, Point, Replay, Row, Tone};
-use lightcone_sim::protocol::{Pictures, LogItem, Protocol};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::{
+    Form, Illustration, Interval, Intervals, Point, Replay, Row, Tone,
+};
+use lightcone_sim::protocol::{LogItem, Pictures};
 use lightcone_sim::trace::EventKind;
 
 use super::Kafka;

@@ -1,10 +1,11 @@
 //! The leader: appends records, serves fetches, and moves the high watermark.
 
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::fact::Count;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::Count;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::broker::{end_of_epoch, epoch_before};
 use super::{Acks, Answer, Fetch, Kafka, MAX_LAG, Msg, Op, Record, Stable, Timer, Variant};

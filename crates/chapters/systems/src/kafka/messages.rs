@@ -3,9 +3,9 @@
 use ecow::EcoString;
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::operations;
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{LocalNs, NodeId};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {

@@ -2,9 +2,8 @@
 
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::register::PATIENCE;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Answer, Kafka, Msg, Op, Timer};
 use crate::tally::Tally;

@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::replicated::{self, Request, Serial};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::messages::{CREATE, DELETE};
 use super::{Locks, Msg, Op, Timer, Token};

@@ -1,10 +1,10 @@
 //! Locks: text for lanes, arrows and the inspector.
 
-use lightcone_consensus::zab::Zab;
 use lightcone_building_blocks::replicated::Op;
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::protocol::{Words, MsgView, Protocol, View};
+use lightcone_consensus::zab::Zab;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::{MsgView, View, Words};
 
 use super::messages::CREATE;
 use super::{Msg, Stable, State};

@@ -1,9 +1,9 @@
 //! The lock's invariants, and a small system in which all schedules are searched.
 
 use lightcone_building_blocks::declare::numbered;
-use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Client, Locks, Params, State, Variant};
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use ecow::EcoString;
-use lightcone_consensus::zab;
 use lightcone_building_blocks::operations;
 use lightcone_building_blocks::replicated::Request;
+use lightcone_consensus::zab;
 
 /// A znode's sequence number, from 1. It also names the session, and is the fencing token.
 pub type Token = u64;

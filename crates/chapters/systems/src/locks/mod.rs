@@ -20,16 +20,15 @@ mod messages;
 mod server;
 mod storage;
 
-use lightcone_consensus::zab::{self, Zab};
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::explored::monitors;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_consensus::zab::{self, Zab};
+use lightcone_sim::exploration::explored::monitors;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Parts, Pictures, Words, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::{Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, MsgView, Parts, Pictures, Status, View, Weight, Words};
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use self::client::Client;
 pub use self::messages::{Msg, Op, Timer, Token};

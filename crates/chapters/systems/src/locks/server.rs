@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use lightcone_consensus::zab::{self, Phase, Role, Zab};
 use lightcone_building_blocks::replicated::{Command, Index, Op, Request, Serial};
-use lightcone_sim::ids::{NodeId, OpId, OpSource};
-use lightcone_sim::layer::InnerEffect;
-use lightcone_sim::protocol::{Ctx, Effect, Event, Protocol, Rank};
+use lightcone_consensus::zab::{self, Phase, Role, Zab};
+use lightcone_sim::ids::{OpId, OpSource};
+use lightcone_sim::protocol::layer::InnerEffect;
+use lightcone_sim::protocol::{Effect, Rank};
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, Event, NodeId, Protocol};
 
 use super::messages::{CREATE, EXPIRE};
 use super::{Locks, Msg, Timer, Token, Variant};

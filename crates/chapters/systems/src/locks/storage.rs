@@ -1,9 +1,9 @@
 //! The storage that the lock protects. It never talks to the ensemble.
 
 use ecow::EcoString;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Locks, Msg, Token, Variant};
 

@@ -1,8 +1,9 @@
 //! A core: its cache, and the instruction that it runs.
 
 use lightcone_building_blocks::client::{Call, Calls};
-use lightcone_sim::protocol::{Ctx, Event, Rank, call_words};
+use lightcone_sim::protocol::{Rank, call_words};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event};
 
 use super::{Address, Data, Intent, MEMORY, Mesi, Mode, Msg, Op, Params, Variant, words};
 

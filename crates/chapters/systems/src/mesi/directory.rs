@@ -2,9 +2,8 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::list::List;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::{Address, Data, Intent, MEMORY, Mesi, Mode, Msg, Params, Variant};
 

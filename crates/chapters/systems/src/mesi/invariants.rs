@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
 
 use super::{Mesi, Mode, Params, State, Variant, words};
 

@@ -1,9 +1,10 @@
 //! The queue: keeps messages on disk, and gives each consumer one at a time.
 
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::messages::Stream;
 use super::{Ack, CAPACITY, Id, Message, Msg, Queue, Routing, Timer};

@@ -2,10 +2,9 @@
 
 use lightcone_building_blocks::register::PATIENCE;
 use lightcone_building_blocks::tree::TreeSet;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::scenario::Latency;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::{Ack, CAPACITY, Dedupe, Id, Message, Msg, Queue, Timer};
 

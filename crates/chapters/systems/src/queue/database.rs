@@ -2,7 +2,8 @@
 
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::tree::{TreeMap, TreeSet};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event};
 
 use super::messages::{DeliveryResult, Stream};
 use super::{Dedupe, Id, Message, Msg, Params, Queue};

@@ -1,8 +1,8 @@
 //! The queue: text for lanes, arrows and the inspector.
 
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, View};
 
 use super::messages::DeliveryResult;

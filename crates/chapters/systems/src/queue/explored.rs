@@ -1,10 +1,8 @@
 //! The queue's invariants, and a small system in which all schedules are searched.
 
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::{NodeId, Ns, Protocol};
 
 use super::{Ack, Database, Dedupe, Id, Params, Queue, Routing, State};
 

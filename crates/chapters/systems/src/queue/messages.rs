@@ -4,8 +4,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use ecow::EcoString;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::{NodeId, Ns};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {

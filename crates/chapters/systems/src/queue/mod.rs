@@ -28,17 +28,15 @@ mod explored;
 mod messages;
 mod producer;
 
-use lightcone_building_blocks::params;
-use lightcone_building_blocks::waits;
-use lightcone_sim::explored::monitors;
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_building_blocks::{params, waits};
+use lightcone_sim::exploration::explored::monitors;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::{Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Weight, Words};
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 pub use self::broker::{Backlog, Broker};
@@ -47,7 +45,6 @@ pub use self::database::Database;
 pub use self::messages::{DeliveryResult, Id, Message, Msg, Op, Timer};
 pub use self::producer::{Outbox, Producer};
 use crate::captions::role;
-
 
 /// The capacity of a queue or a consumer's inbox. Further messages are dropped, and left to the sender to retry.
 const CAPACITY: usize = 64;

@@ -4,8 +4,7 @@ use ecow::EcoString;
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::register::PATIENCE;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::messages::Stream;
 use super::{Id, Message, Msg, Op, Queue, Timer};

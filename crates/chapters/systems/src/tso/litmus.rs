@@ -7,8 +7,8 @@ use std::fmt;
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::Protocol;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::sorted::Map;
 
 use super::{Op, Params, State, Tso};

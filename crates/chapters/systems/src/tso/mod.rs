@@ -17,19 +17,20 @@ use std::str::FromStr;
 use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::list::List;
-use lightcone_building_blocks::params;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_building_blocks::{hunted, waits};
-use lightcone_sim::explored;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params, waits};
+use lightcone_sim::exploration::explored;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::Gauge;
-use lightcone_sim::pictures::{Item, Picture, Standing};
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Rank, Status, View, Weight, call_words};
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{
+    Info, Measures, MsgView, Parts, Pictures, Rank, Status, View, Weight, Words, call_words,
+};
+use lightcone_sim::scenario::{Latency, WeightedOp};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::captions::few;
 

@@ -1,9 +1,9 @@
 //! The worker's invariant, and a small system in which all schedules are searched.
 
 use lightcone_building_blocks::declare::numbered;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Op, Params, SOURCE, State, Variant, WORKER, Windows};
 

@@ -1,6 +1,7 @@
 //! The worker's headings and notes.
 
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::Ctx;
+use lightcone_sim::protocol::Rank;
 
 use super::job::{is_expired, window_of};
 use super::{Job, Op, Pane, Params, Time, Timing, Variant, WORKER, Windows};

@@ -1,6 +1,8 @@
 //! The worker's windows, its events and its watermark, on the axis of event time.
 
-use lightcone_sim::illustration::{Form, Illustration, Interval, Intervals, Point, Replay, Row, Tone};
+use lightcone_sim::protocol::illustration::{
+    Form, Illustration, Interval, Intervals, Point, Replay, Row, Tone,
+};
 
 use super::{Job, Op, Params, SINK, SOURCE, State, Time, WORKER, Window, Windows};
 

@@ -1,7 +1,7 @@
 //! The Dataflow model, without any networking: assigns events to windows, merges sessions, and emits panes.
 
+use lightcone_sim::Ns;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
 
 use super::{Op, Pane, Params, Time, Timing, Window};
 

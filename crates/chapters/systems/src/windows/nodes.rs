@@ -4,9 +4,9 @@ use std::cmp::Ordering;
 
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::register::PATIENCE;
-use lightcone_sim::protocol::{Ctx, Event, call_words};
+use lightcone_sim::protocol::call_words;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, Ns};
 
 use super::{Job, Msg, Op, Pane, Params, SINK, SOURCE, Timer, Timing, Variant, WORKER, Windows, headlines};
 

@@ -1,9 +1,6 @@
 //! Helpers that build scripted scenarios. Times are in milliseconds, and clients choose their own servers.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 use lightcone_story::{Played, quiet, with_script};
 
 pub type Entry = (Ns, Action);

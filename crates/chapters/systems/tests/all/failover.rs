@@ -1,6 +1,5 @@
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{WeightedOp, WorkloadMode};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 use lightcone_systems::failover::Failover;
 

@@ -1,7 +1,5 @@
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario};
 use lightcone_story::clients::{answers, cut, op};
 use lightcone_story::*;
 use lightcone_systems::kafka::Kafka;

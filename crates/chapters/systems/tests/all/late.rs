@@ -1,10 +1,8 @@
 //! Scenarios in which one message arrives late.
 
 use itertools::Itertools;
-use lightcone_sim::Protocol;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 use lightcone_story::{Played, play, with_script};
 
 fn delay(scenario: Scenario, message: MsgId, sent: Ns, arrival: Ns) -> Scenario {

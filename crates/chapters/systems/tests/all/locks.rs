@@ -1,6 +1,5 @@
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::clients::{answers, cut, op};
 use lightcone_story::*;
 use lightcone_systems::locks::Locks;

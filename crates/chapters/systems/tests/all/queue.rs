@@ -1,6 +1,6 @@
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 use lightcone_systems::queue::{Op, Queue};
 use serde_json::json;

@@ -1,8 +1,6 @@
-use lightcone_explore::{Counterexample, Progress};
 use lightcone_building_blocks::model::{Model, Question};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_explore::{Counterexample, Progress};
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::*;
 use lightcone_systems::tso::Tso;
 use lightcone_systems::tso::litmus::SEQUENTIAL;

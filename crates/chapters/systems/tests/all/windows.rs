@@ -1,8 +1,8 @@
 //! Stream processing, against the expected results of *Streaming Systems* (github.com/takidau/streamingbook, `BeamModel`).
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ns, Scenario};
 use lightcone_story::*;
 use lightcone_systems::windows::{Op, Windows};
 

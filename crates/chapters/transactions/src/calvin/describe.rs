@@ -4,7 +4,7 @@ use itertools::Itertools;
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::{Ret, listed};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{Status, View, Weight};
 
 use super::schedule::{Task, Waiting, footprint};

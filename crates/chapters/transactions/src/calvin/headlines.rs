@@ -5,7 +5,7 @@
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
 
 use super::Variant;

@@ -25,17 +25,14 @@
 //! - A transaction must list the items that it reads. In the paper, a preliminary run can discover them (§3.2.1).
 //! - Servers keep their items on disk, and need no checkpoints.
 
-use lightcone_consensus::multi;
 use lightcone_building_blocks::txn::language::Op;
-use lightcone_building_blocks::{hunted, waits};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status};
-use lightcone_sim::scenario::Scenario;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::time::Ns;
+use lightcone_building_blocks::{hunted, params, variants, waits};
+use lightcone_consensus::multi;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::groups::asking::GroupMsg;
 use crate::groups::{self, Groups, HasLog, scaffold};
@@ -184,7 +181,7 @@ impl Protocol for Calvin {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Calvin>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {
@@ -228,7 +225,7 @@ impl Pictures for Calvin {
 }
 
 impl Measures for Calvin {
-    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::protocol::call::Answer> {
         Some(ret.into())
     }
 }

@@ -6,7 +6,7 @@ use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::language::{Op, Step};
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::{Map, Set, sort_by_key};
 
 use crate::groups::asking::Call;

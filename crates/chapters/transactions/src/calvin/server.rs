@@ -10,8 +10,7 @@ use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Request, Ret, Txn, TxnOutcome};
 use lightcone_building_blocks::txn::progress::{Next, Progress};
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Protocol};
+use lightcone_sim::{Ctx, Event, NodeId, Protocol};
 
 use super::schedule::{Batch, Task, footprint};
 use super::{Calvin, Timer, Variant};

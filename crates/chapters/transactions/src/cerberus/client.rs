@@ -5,10 +5,9 @@ use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::txn::items::Items;
 use lightcone_building_blocks::txn::outcome::{AbortReason, TxnOutcome};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::server::{Answer, KEEPER, Question, Vector};
 use super::{Cerberus, Timer, headlines};

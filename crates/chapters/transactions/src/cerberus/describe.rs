@@ -2,8 +2,8 @@
 
 use ecow::EcoString;
 use lightcone_building_blocks::txn::outcome::{listed, shown};
-use lightcone_sim::pictures::{Item, Legend, Picture};
 use lightcone_sim::protocol::View;
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture};
 use lightcone_sim::sorted::Map;
 
 use super::State;

@@ -3,8 +3,8 @@
 //! Clients declare the outcomes, because a server applies each request again when it replays its log.
 
 use lightcone_building_blocks::txn::outcome::shown;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::client::Client;
 use super::server::{Answer, Question, Store};

@@ -20,17 +20,14 @@
 //!   other.
 //! - One keeper holds all GVVs. This gives more than causal order: all transactions see the same sequence of states.
 
-use lightcone_consensus::multi;
-use lightcone_building_blocks::waits;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status, Weight};
 use lightcone_building_blocks::txn::language::Op;
-use lightcone_sim::scenario::Scenario;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::time::Ns;
+use lightcone_building_blocks::{params, variants, waits};
+use lightcone_consensus::multi;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, Weight, Words};
+use lightcone_sim::{Ctx, Event, Nodes, Ns, Protocol, Scenario};
 
 use crate::groups::asking::GroupMsg;
 use crate::groups::{Disk, Groups, scaffold};
@@ -148,7 +145,7 @@ impl Protocol for Cerberus {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cerberus>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {
@@ -201,7 +198,7 @@ impl Pictures for Cerberus {
 }
 
 impl Measures for Cerberus {
-    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::protocol::call::Answer> {
         Some(ret.into())
     }
 }

@@ -7,9 +7,9 @@ use itertools::Itertools;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::outcome::shown;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::Ctx;
+use lightcone_sim::causality::stamp::version::VersionVector;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::stamp::version::VersionVector;
 
 use super::{Cerberus, Variant};
 use crate::groups::asking::GroupMsg;

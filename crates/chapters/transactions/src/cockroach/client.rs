@@ -6,10 +6,9 @@ use lightcone_building_blocks::hybrid::Hybrid;
 use lightcone_building_blocks::txn::items::{Items, Seen};
 use lightcone_building_blocks::txn::outcome::{AbortReason, TxnOutcome};
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::messages::{Age, Answer, Fate, Question, Reply, Writes};
 use super::{Cockroach, Timer, Variant};

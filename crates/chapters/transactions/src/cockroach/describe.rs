@@ -3,8 +3,8 @@
 use itertools::Itertools;
 use lightcone_building_blocks::txn::items::Key;
 use lightcone_building_blocks::txn::outcome::{listed, shown};
-use lightcone_sim::pictures::{Form, Item, Legend, Picture};
 use lightcone_sim::protocol::View;
+use lightcone_sim::protocol::pictures::{Form, Item, Legend, Picture};
 
 use super::messages::{Answer, Fate, Question, Reply};
 use super::{Disk, State};

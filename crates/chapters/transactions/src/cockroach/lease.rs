@@ -6,7 +6,7 @@
 use lightcone_building_blocks::hybrid::Hybrid;
 use lightcone_building_blocks::replicated::Record;
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use super::messages::Entry;
 use super::server::{Lease, Step};

@@ -6,9 +6,8 @@ use itertools::Itertools;
 use lightcone_building_blocks::hybrid::Hybrid;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{LocalNs, NodeId};
 
 use super::lease::Interval;
 use crate::groups::asking::GroupMsg;

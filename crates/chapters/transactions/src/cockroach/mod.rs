@@ -30,17 +30,14 @@
 //!   does.
 //! - A server whose clock is far off keeps running. In the paper, it shuts down (§4.3).
 
-use lightcone_consensus::multi;
-use lightcone_building_blocks::{hunted, waits};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status};
 use lightcone_building_blocks::txn::language::Op;
-use lightcone_sim::scenario::Scenario;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::time::Ns;
+use lightcone_building_blocks::{hunted, params, variants, waits};
+use lightcone_consensus::multi;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, Words};
+use lightcone_sim::{Ctx, Event, Nodes, Ns, Protocol, Scenario};
 
 use crate::groups::{self, Disk, Groups, scaffold};
 use crate::runner;
@@ -219,7 +216,7 @@ impl Pictures for Cockroach {
 }
 
 impl Measures for Cockroach {
-    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::protocol::call::Answer> {
         Some(ret.into())
     }
 }

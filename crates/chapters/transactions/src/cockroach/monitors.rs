@@ -5,7 +5,7 @@ use lightcone_building_blocks::hybrid::Hybrid;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{self, Items};
 use lightcone_building_blocks::txn::outcome::Txn;
-use lightcone_sim::explored;
+use lightcone_sim::exploration::explored;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 

@@ -6,10 +6,8 @@ use lightcone_building_blocks::replicated::Record;
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::txn::items::{Items, Key};
 use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::describe::verdict;
 use super::messages::{Age, Answer, Entry, Fate, Intent, Question, Reply, Writes};

@@ -3,8 +3,7 @@
 use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Ret};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::server::{Answer, Question};
 use super::{GlobalGroup, Timer};

@@ -2,7 +2,7 @@
 
 use lightcone_building_blocks::txn::outcome::listed;
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{Status, View, Weight};
 
 use super::server::{Answer, Question};

@@ -6,7 +6,8 @@ use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Key, Seen, Value};
 use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::Ctx;
+use lightcone_sim::protocol::Rank;
 
 use super::server::Server;
 use super::{GlobalGroup, Variant};

@@ -21,20 +21,17 @@
 //! - VoltDB runs the fragments of a transaction at the shards. Here the global group's leader runs all of it.
 //! - Read-only transactions take the same path as all others.
 
-use lightcone_consensus::multi;
 use lightcone_building_blocks::txn::items::Key;
 use lightcone_building_blocks::txn::language::Op;
-use lightcone_building_blocks::waits;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::explored::{Explored, Milestone};
-use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status};
-use lightcone_sim::scenario::Scenario;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_building_blocks::{params, variants, waits};
+use lightcone_consensus::multi;
+use lightcone_sim::exploration::explored::{Explored, Milestone};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::calvin::schedule::footprint;
 use crate::groups::asking::GroupMsg;
@@ -158,7 +155,7 @@ impl Protocol for GlobalGroup {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<GlobalGroup>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {
@@ -210,7 +207,7 @@ impl Pictures for GlobalGroup {
 }
 
 impl Measures for GlobalGroup {
-    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::protocol::call::Answer> {
         Some(ret.into())
     }
 }

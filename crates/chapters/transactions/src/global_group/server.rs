@@ -8,9 +8,8 @@ use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Key, Seen, Value};
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{GlobalGroup, Timer, Variant, describe, headlines};
 use crate::calvin::schedule::{Task, footprint};

@@ -1,17 +1,16 @@
 //! Sends requests to groups. Only a group's leader answers, so it must be found first.
 
 use itertools::Itertools;
-use lightcone_consensus::multi;
 use lightcone_building_blocks::client::Rotation;
 use lightcone_building_blocks::replicated::command_words;
 use lightcone_building_blocks::txn::outcome::Txn;
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, MsgView, Protocol};
+use lightcone_consensus::multi;
+use lightcone_sim::protocol::MsgView;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId, Protocol};
 
 use super::{Groups, words};
-
 
 /// Identifies a request, so that its answer can be matched to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

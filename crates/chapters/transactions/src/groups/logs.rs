@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_consensus::multi;
 use lightcone_building_blocks::replicated::{Command, Index, Record};
 use lightcone_building_blocks::synod::Ballot;
-use lightcone_sim::ids::NodeId;
+use lightcone_consensus::multi;
+use lightcone_sim::NodeId;
 
 use super::{Groups, TakesOffice, first_ballot};
 

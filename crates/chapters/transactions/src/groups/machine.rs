@@ -3,12 +3,10 @@
 use std::fmt::{self, Debug, Display};
 use std::hash::Hash;
 
-use lightcone_consensus::multi;
 use lightcone_building_blocks::replicated::Record;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Protocol};
+use lightcone_consensus::multi;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, NodeId, Ns, Protocol};
 
 use super::asking::{Call, GroupMsg, colour};
 use super::{Grouped, HasLog, Replica, words};

@@ -13,22 +13,19 @@ pub(crate) mod words;
 use std::fmt;
 
 use itertools::Itertools;
-use lightcone_consensus::multi::{self, Multi, Role};
 use lightcone_building_blocks::digest::digest;
 use lightcone_building_blocks::replicated::{Command, Index, Record, command_text};
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::txn::items::{Items, Key};
 use lightcone_building_blocks::txn::outcome::Txn;
 use lightcone_building_blocks::waits;
-use lightcone_sim::explored::Milestone;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::layer::InnerEffect;
-use lightcone_sim::protocol::{Words, Ctx, Effect, Event, LogView, MsgView, Protocol, Rank, Status, Weight};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_consensus::multi::{self, Multi, Role};
+use lightcone_sim::exploration::explored::Milestone;
+use lightcone_sim::protocol::layer::InnerEffect;
+use lightcone_sim::protocol::{Effect, LogView, MsgView, Rank, Status, Weight, Words};
+use lightcone_sim::{Ctx, Event, NodeId, Ns, Protocol, Scenario};
 
 use logs::Reader;
-
 
 /// Equal-sized groups of consecutive servers, starting with A.
 #[derive(Clone, Debug)]

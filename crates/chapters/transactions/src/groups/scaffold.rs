@@ -19,7 +19,11 @@ macro_rules! pictures {
             describe::view(state, disk)
         }
 
-        fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<lightcone_sim::pictures::Picture> {
+        fn pictures(
+            &self,
+            state: Option<&State>,
+            disk: &Disk,
+        ) -> Vec<lightcone_sim::protocol::pictures::Picture> {
             describe::pictures(state, disk)
         }
 

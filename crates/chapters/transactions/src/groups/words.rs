@@ -2,11 +2,11 @@
 
 use std::hash::Hash;
 
-use lightcone_consensus::multi::{self, Multi};
 use lightcone_building_blocks::replicated::command_words;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::layer::InnerEffect;
-use lightcone_sim::protocol::{Ctx, Effect, Protocol, Rank};
+use lightcone_consensus::multi::{self, Multi};
+use lightcone_sim::protocol::layer::InnerEffect;
+use lightcone_sim::protocol::{Effect, Rank};
+use lightcone_sim::{Ctx, NodeId, Protocol};
 
 use super::asking::Call;
 

@@ -5,9 +5,9 @@ use lightcone_building_blocks::client::{self, Calls};
 use lightcone_building_blocks::txn::items::{Items, Key, Seen};
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::{AbortReason, TxnOutcome};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::messages::{Answer, Body, Call, Fate, Lock, Msg, Request, Timer, Timestamp};
 use super::{ORACLE, Percolator, Variant, headlines};

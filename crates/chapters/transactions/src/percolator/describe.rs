@@ -2,8 +2,8 @@
 
 use lightcone_building_blocks::txn::items::{Items, Key, Value};
 use lightcone_building_blocks::txn::outcome::{listed, shown};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Form, Item, Picture};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::pictures::{Form, Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Answer, Body, Fate, Lock, Msg, Request};

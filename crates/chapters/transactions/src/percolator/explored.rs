@@ -4,10 +4,9 @@ use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::txn::items::Key;
 use lightcone_building_blocks::txn::outcome::shown;
-use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
-use lightcone_sim::time::Ns;
+use lightcone_sim::exploration::explored::{Broken, Explored, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Cell, Client, Fate, Params, Percolator, State, Variant};
 

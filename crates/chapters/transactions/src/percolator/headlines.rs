@@ -2,8 +2,8 @@
 
 use lightcone_building_blocks::txn::items::Key;
 use lightcone_building_blocks::txn::outcome::listed;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::Percolator;
 use super::client::{Part, Phase, Running};

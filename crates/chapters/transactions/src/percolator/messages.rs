@@ -1,8 +1,7 @@
 //! Messages and timers.
 
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{LocalNs, NodeId};
 
 pub type Timestamp = u64;
 

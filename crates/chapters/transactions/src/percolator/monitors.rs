@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use lightcone_building_blocks::tree::{TreeMap, TreeSet};
 use lightcone_building_blocks::txn::items::{Key, Value};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::explored::{ATOMICITY, SNAPSHOT};

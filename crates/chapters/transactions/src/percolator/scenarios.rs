@@ -1,9 +1,7 @@
 //! The default scenario and the examples. Messages take 10 ms in the examples.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, WeightedOp};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use super::Percolator;
 

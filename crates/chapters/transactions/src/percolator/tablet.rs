@@ -3,9 +3,8 @@
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::messages::{Answer, Fate, Lock, Request, Timestamp};
 use super::{Percolator, Variant, headlines};

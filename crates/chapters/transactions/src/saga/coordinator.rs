@@ -1,7 +1,8 @@
 //! The coordinator: leads each saga forward, and back if a step fails.
 
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{COORDINATOR, Msg, Op, Phase, Ret, Saga};
 

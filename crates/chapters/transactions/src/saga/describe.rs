@@ -1,6 +1,6 @@
 //! Display text for the saga's nodes and messages.
 
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight, call_words};
 
 use super::Saga;

@@ -23,14 +23,14 @@ use std::str::FromStr;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words};
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 /// The server that coordinates all sagas. Each other server does one step, in node order.
 pub const COORDINATOR: NodeId = NodeId::server(0);
@@ -255,7 +255,7 @@ impl Protocol for Saga {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Saga>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {

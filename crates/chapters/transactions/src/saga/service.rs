@@ -1,7 +1,8 @@
 //! A service: does one step of each saga, and undoes it if it is asked to.
 
 use lightcone_sim::ids::OpId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event};
 
 use super::{Msg, Op, Ret, Saga, Step, Variant};
 

@@ -3,8 +3,8 @@
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Key, Value};
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::pictures::{Legend, Picture};
 use lightcone_sim::protocol::View;
+use lightcone_sim::protocol::pictures::{Legend, Picture};
 
 use super::server::{Answer, Piece, Server};
 use super::{Disk, State};

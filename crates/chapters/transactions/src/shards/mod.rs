@@ -15,17 +15,14 @@
 //! between two shards is **torn**: others can see the first half alone, and if the client crashes in between, it stays
 //! that way.
 
-use lightcone_consensus::multi;
-use lightcone_building_blocks::{hunted, waits};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status, Weight};
 use lightcone_building_blocks::txn::language::Op;
-use lightcone_sim::scenario::Scenario;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::time::Ns;
+use lightcone_building_blocks::{hunted, params, variants, waits};
+use lightcone_consensus::multi;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, Weight, Words};
+use lightcone_sim::{Ctx, Event, Nodes, Ns, Protocol, Scenario};
 
 use crate::groups::asking::{GroupMsg, colour};
 use crate::groups::{Disk, Groups, scaffold};
@@ -101,11 +98,11 @@ impl Protocol for Shards {
         examples: scenarios::examples,
         opens_with: &["tidy"],
         ops: &[
-        "txn r x, w x -5, r y, w y +5",
-        "txn r x, r y",
-        "txn lock x, if x >= 10, w x -10",
-        "txn append z 1",
-    ],
+            "txn r x, w x -5, r y, w y +5",
+            "txn r x, r y",
+            "txn lock x, if x >= 10, w x -10",
+            "txn append z 1",
+        ],
         buttons: &["transfer 1 from x to y", "read x, read y"],
         legend: describe::LEGEND,
         ..Params::INFO
@@ -141,7 +138,7 @@ impl Protocol for Shards {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Shards>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {
@@ -203,7 +200,7 @@ impl Pictures for Shards {
 }
 
 impl Measures for Shards {
-    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::protocol::call::Answer> {
         Some(ret.into())
     }
 }

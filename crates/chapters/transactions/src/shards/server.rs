@@ -8,7 +8,8 @@ use lightcone_building_blocks::txn::language::{Op, Step};
 use lightcone_building_blocks::txn::outcome::{Request, shown};
 use lightcone_building_blocks::txn::progress::{Next, Progress};
 use lightcone_building_blocks::words::JoinOr;
-use lightcone_sim::protocol::{Ctx, Rank};
+use lightcone_sim::Ctx;
+use lightcone_sim::protocol::Rank;
 
 use super::{Shards, Variant};
 use crate::calvin::schedule::footprint;

@@ -4,8 +4,8 @@ use lightcone_building_blocks::client::{Call, Calls};
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Request, Ret, TxnOutcome};
 use lightcone_building_blocks::txn::progress::{Next, Progress};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Database, Msg, STORAGE, SingleWriter, Timer, Topic, Variant};
 

@@ -1,8 +1,8 @@
 //! Display text for this protocol's nodes and messages.
 
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Database, Msg, Record, State, Topic, Variant};

@@ -3,9 +3,9 @@
 use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::digest::digest;
-use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::{Database, Params, STORAGE, SingleWriter, State, Variant};
 use crate::shards::items;

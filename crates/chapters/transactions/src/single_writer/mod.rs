@@ -20,25 +20,21 @@
 
 use std::fmt;
 
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::Ret;
 use lightcone_building_blocks::txn::progress::Progress;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call;
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params, variants};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, View, Words, call};
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use client::Client;
 use writer::Writer;
-
 
 pub mod client;
 mod describe;
@@ -219,7 +215,7 @@ impl Protocol for SingleWriter {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<SingleWriter>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {

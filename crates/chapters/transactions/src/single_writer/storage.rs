@@ -1,6 +1,7 @@
 //! The storage: a single record, updated by compare-and-swap.
 
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event};
 
 use super::{Database, Msg, Params, SingleWriter, Topic, Variant};
 

@@ -5,8 +5,9 @@ use lightcone_building_blocks::txn::language::Op;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Request, TxnOutcome};
 use lightcone_building_blocks::txn::progress::{Next, Progress};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::{Ctx, Event, Rank};
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use super::{Database, Msg, Record, STORAGE, SingleWriter, Timer, Topic, Variant};
 

@@ -6,10 +6,8 @@ use lightcone_building_blocks::readings::ms;
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::txn::items::{Items, Seen};
 use lightcone_building_blocks::txn::outcome::TxnOutcome;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Ns};
 
 use super::describe::written;
 use super::messages::{Age, Answer, Commit, Fate, Question, Timestamp, Writes};

@@ -4,7 +4,7 @@ use itertools::Itertools;
 use lightcone_building_blocks::readings::ms;
 use lightcone_building_blocks::txn::items::Key;
 use lightcone_building_blocks::txn::outcome::{listed, shown};
-use lightcone_sim::pictures::{Form, Item, Legend, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Form, Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{Status, View};
 
 use super::client::Client;

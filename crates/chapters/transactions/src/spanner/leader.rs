@@ -5,9 +5,8 @@ use lightcone_building_blocks::readings::ms;
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::txn::items::Items;
 use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::describe::ended;
 use super::locks::{HeldLocks, Lock, Locks};
@@ -15,7 +14,6 @@ use super::messages::{Age, Answer, Commit, Entry, Fate, Prepared, Question, Time
 use super::server::Step;
 use super::{Params, Timer, Variant};
 use crate::groups::asking::{Call, GroupMsg};
-
 
 pub(super) const NEW_LEADER: &str = "a group has another leader, which does not know its locks";
 pub(super) const LOCKS_LOST: &str = "an older transaction has taken its locks, or it was silent for too long";

@@ -8,7 +8,6 @@ use lightcone_sim::sorted::Map;
 
 use super::messages::Age;
 
-
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct HeldLocks {
     pub age: Age,

@@ -5,9 +5,8 @@ use std::fmt;
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::txn::items::{Items, Key, Seen, Value};
 use lightcone_building_blocks::txn::outcome::{AbortReason, Txn};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{LocalNs, NodeId};
 
 use crate::groups::asking::GroupMsg;
 

@@ -27,17 +27,14 @@
 //!   paper, that group's leader picks an earlier one (§4.2.2).
 //! - Directory moves and schema changes are left out.
 
-use lightcone_consensus::multi;
-use lightcone_building_blocks::{hunted, waits};
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::ids::Nodes;
-use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Pictures, Measures, Info, Words, Parts, Ctx, Event, MsgView, Protocol, Status};
 use lightcone_building_blocks::txn::language::Op;
-use lightcone_sim::scenario::Scenario;
 use lightcone_building_blocks::txn::outcome::Ret;
-use lightcone_sim::time::Ns;
+use lightcone_building_blocks::{hunted, params, variants, waits};
+use lightcone_consensus::multi;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Info, Measures, MsgView, Parts, Pictures, Status, Words};
+use lightcone_sim::{Ctx, Event, Nodes, Ns, Protocol, Scenario};
 
 use crate::groups::{self, Disk, Groups, scaffold};
 use crate::runner;
@@ -158,7 +155,7 @@ impl Protocol for Spanner {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Spanner>>> {
-        let mut all = lightcone_sim::explored::monitors::<Spanner>();
+        let mut all = lightcone_sim::exploration::explored::monitors::<Spanner>();
         all.retain(|monitor| monitor.name() != explored::SNAPSHOT);
         all.push(Box::<monitors::Snapshot>::default());
         all.push(Box::<monitors::ExternalConsistency>::default());
@@ -221,7 +218,7 @@ impl Pictures for Spanner {
 }
 
 impl Measures for Spanner {
-    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::call::Answer> {
+    fn typed_answer(&self, ret: &Ret) -> Option<lightcone_sim::protocol::call::Answer> {
         Some(ret.into())
     }
 }

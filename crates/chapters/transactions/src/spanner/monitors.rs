@@ -1,8 +1,8 @@
 //! The invariants that need the history of a run.
 
 use lightcone_building_blocks::readings::{RealTime, ms};
+use lightcone_sim::Ns;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::time::Ns;
 
 use super::explored::SNAPSHOT;
 use super::messages::{Entry, Fate, Timestamp};

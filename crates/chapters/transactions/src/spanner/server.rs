@@ -6,9 +6,7 @@ use lightcone_building_blocks::replicated::Record;
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::txn::items::Items;
 use lightcone_building_blocks::txn::outcome::Txn;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::{Ctx, Event};
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Ns};
 
 use super::leader::LeaderState;
 use super::messages::{Answer, Entry, Fate, Question, Timestamp};

@@ -1,7 +1,7 @@
 //! Display text for three-phase commit's servers and messages.
 
 use itertools::Itertools;
-use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Disk, Msg, Phase, State, Waits};

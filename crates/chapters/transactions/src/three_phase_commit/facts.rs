@@ -3,9 +3,9 @@
 use std::hash::Hash;
 
 use lightcone_building_blocks::words;
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::sorted::Set;
 
 use super::{Phase, ThreePhaseCommit, Txn};

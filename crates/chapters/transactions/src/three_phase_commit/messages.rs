@@ -5,7 +5,8 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_building_blocks::client::Calls;
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
 use lightcone_sim::sorted::{Map, Set};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

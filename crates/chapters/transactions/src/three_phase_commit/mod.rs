@@ -29,21 +29,19 @@ mod termination;
 
 use itertools::Itertools;
 use lightcone_building_blocks::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_building_blocks::hunted;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params, variants};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Info, Pictures, Words, Parts, Measures, Awaited, Ctx, Event, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::Promises;
+use lightcone_sim::protocol::{Awaited, Info, Measures, MsgView, Parts, Pictures, Status, View, Words};
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use facts::{ClientIgnoresAnswer, CoordinatorFact, Ground, ParticipantFact};
 pub use messages::{CommitResult, Disk, Msg, OpenTxn, Phase, Run, State, Timer, Txn, Waits};
-
 
 const PATIENCE: Ns = Ns::s(1);
 
@@ -406,7 +404,7 @@ impl Protocol for ThreePhaseCommit {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<ThreePhaseCommit>>> {
-        lightcone_sim::explored::monitors()
+        lightcone_sim::exploration::explored::monitors()
     }
 
     fn promises(&self) -> Promises {

@@ -1,8 +1,7 @@
 //! Handles an unresponsive server: the election (§7.5.4), the termination rules (§7.5.3), and the return of a server.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::{Ground, TerminationFact as Fact};
 use super::{Msg, OpenTxn, Phase, ThreePhaseCommit, Transactions, Txn, Variant, Waits};

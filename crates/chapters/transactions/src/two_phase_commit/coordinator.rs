@@ -2,15 +2,14 @@
 
 use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::given::EARLIER_CALL;
-use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::given::EARLIER_CALL;
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::facts::{CoordinatorFact as Fact, Grounds};
 use super::messages::{Msg, Record, Timer, Txn};
 use super::{TwoPhaseCommit, Variant, log};
-
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Coordinator {

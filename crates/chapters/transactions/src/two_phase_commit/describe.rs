@@ -4,11 +4,10 @@ use itertools::Itertools;
 use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_building_blocks::tree::TreeMap;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Legend, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Item, Legend, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::{LocalNs, Ns};
+use lightcone_sim::{LocalNs, NodeId, Ns};
 
 use super::coordinator::{Coordinator, TxnPhase};
 use super::messages::{Msg, Record, Txn};

@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::commit::Decision;
-use lightcone_sim::explored::{Broken, Explored, Milestone, World};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::single_step::Local;
+use lightcone_sim::NodeId;
+use lightcone_sim::exploration::explored::{Broken, Explored, Milestone, World};
+use lightcone_sim::exploration::single_step::Local;
 
 use super::messages::Record;
 use super::{State, TwoPhaseCommit};

@@ -2,9 +2,9 @@
 
 use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_building_blocks::words;
-use lightcone_sim::fact::{self, Count, Fact, Phrase};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{self, Count, Fact, Phrase};
 use lightcone_sim::sorted::Set;
 
 use super::messages::Txn;

@@ -4,9 +4,8 @@
 //! is undecided, the logged votes and the unanswered vote requests are on their way.
 
 use lightcone_building_blocks::commit::{Decision, Vote};
-use lightcone_sim::given::{Flaw, Given};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
+use lightcone_sim::protocol::given::{Flaw, Given};
+use lightcone_sim::{Ctx, NodeId};
 
 use super::coordinator::{Coordinator, TxnPhase};
 use super::facts::{CoordinatorFact, ParticipantFact};

@@ -3,8 +3,8 @@
 use std::fmt;
 
 use lightcone_building_blocks::commit::{Decision, Vote};
-use lightcone_sim::ids::{NodeId, OpId};
-
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
 
 /// A transaction's number, given by the coordinator, counted from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

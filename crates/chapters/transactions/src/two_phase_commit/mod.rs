@@ -46,20 +46,20 @@
 
 use lightcone_building_blocks::client::Caller;
 use lightcone_building_blocks::commit::{Decision, Op};
-use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::list::List;
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_building_blocks::{params, variants};
-use lightcone_sim::call::{self, CallStatus};
-use lightcone_sim::given::{Flaw, Given};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_building_blocks::{hunted, params, variants};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Info, Pictures, Words, Forgery, Parts, Measures, Awaited, Ctx, Event, LogView, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::call::{self, CallStatus};
+use lightcone_sim::protocol::given::{Flaw, Given};
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::protocol::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{
+    Awaited, Forgery, Info, LogView, Measures, MsgView, Parts, Pictures, Status, View, Words,
+};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use client::Client;
 use coordinator::Coordinator;

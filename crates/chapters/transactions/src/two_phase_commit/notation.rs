@@ -1,8 +1,8 @@
 //! Reads a log as exams write it: `yes t1, commit t1`, `<ready T>` or `VOTE_COMMIT; GLOBAL_ABORT`.
 
 use lightcone_building_blocks::commit::Decision;
-use lightcone_sim::given::{EARLIER_CALL, expected, is_none};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::given::{EARLIER_CALL, expected, is_none};
 
 use super::COORDINATOR;
 use super::messages::{Record, Txn};

@@ -2,10 +2,8 @@
 
 use lightcone_building_blocks::commit::{Decision, Vote};
 use lightcone_building_blocks::tree::TreeMap;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{Ctx, LocalNs, NodeId};
 
 use super::facts::{Objection, ParticipantFact as Fact};
 use super::messages::{Msg, Record, Timer, Txn};

@@ -4,10 +4,9 @@
 //! work at 120; B and C have done it at 140; A asks for votes at 160 (`A:4`); they vote at 180; A decides at 200
 //! (`A:6`: writes the decision, tells B, tells C, tells c1); B and C hear at 220.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp, Workload, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::{Latency, WeightedOp, Workload, WorkloadMode};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, Scenario};
 
 use super::{TwoPhaseCommit, Variant};
 

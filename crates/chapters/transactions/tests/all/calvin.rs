@@ -1,6 +1,5 @@
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::clients::answers;
 use lightcone_story::*;
 use lightcone_transactions::calvin::Calvin;

@@ -1,7 +1,7 @@
 use lightcone_check::{Data, Model};
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::clients::{answers, holds};
 use lightcone_story::*;
 use lightcone_test_data::sample;

@@ -1,6 +1,4 @@
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::clients::{answers, cut};
 use lightcone_story::hunted::{failure, unjudged};
 use lightcone_story::*;

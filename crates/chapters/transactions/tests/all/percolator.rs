@@ -1,7 +1,5 @@
 use lightcone_check::Model;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::clients::{answers, can_violate};
 use lightcone_story::*;
 use lightcone_transactions::percolator::Percolator;

@@ -1,7 +1,4 @@
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry};
 use lightcone_story::script::Script;
 use lightcone_story::*;
 use lightcone_transactions::percolator::Percolator;

@@ -1,9 +1,5 @@
 use lightcone_check::Model;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry};
 use lightcone_story::clients::{answers, can_violate};
 use lightcone_story::script::Script;
 use lightcone_story::*;

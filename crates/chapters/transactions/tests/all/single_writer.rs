@@ -1,7 +1,7 @@
 use lightcone_check::Model;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::scenario::{Action, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::WeightedOp;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::clients::{answers, can_violate, cut};
 use lightcone_story::*;
 use lightcone_transactions::single_writer::SingleWriter;

@@ -1,9 +1,7 @@
 use lightcone_check::Model;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::scenario::{ClockSpec, Latency};
+use lightcone_sim::{Action, NodeId, Ns, Protocol, ProtocolEntry, Scenario};
 use lightcone_story::clients::{answers, can_violate};
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::*;

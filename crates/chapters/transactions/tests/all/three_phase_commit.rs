@@ -1,8 +1,6 @@
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::*;
 use lightcone_transactions::three_phase_commit::ThreePhaseCommit;
 

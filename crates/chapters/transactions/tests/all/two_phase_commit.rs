@@ -1,8 +1,5 @@
-use lightcone_sim::Run;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Run, Scenario};
 use lightcone_story::*;
 use lightcone_test_data::sample;
 use lightcone_transactions::two_phase_commit::TwoPhaseCommit;

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::history::CAS_MISMATCH;
-use lightcone_check::{Data, History, Model, OpStatus, Operation};
+use lightcone_check::{CAS_MISMATCH, Data, History, Model, OpStatus, Operation};
 use serde_json::Value;
 
 /// The state of each key's object, as a list.

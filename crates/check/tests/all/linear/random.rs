@@ -1,7 +1,6 @@
 //! Small random histories, most of them nearly right.
 
-use lightcone_check::history::CAS_MISMATCH;
-use lightcone_check::{Data, History, OpStatus, Operation};
+use lightcone_check::{CAS_MISMATCH, Data, History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use serde_json::{Value, json};

@@ -6,8 +6,8 @@ use lightcone_explore::{Counterexample, Growth, Report};
 use lightcone_formats::checksum::Seal;
 use lightcone_formats::link::{self, Document};
 use lightcone_protocols::exploration::Query;
+use lightcone_sim::ProtocolEntry;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value, json};
 
 use crate::failure::Code;

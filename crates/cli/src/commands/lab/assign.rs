@@ -5,8 +5,8 @@ use std::path::Path;
 
 use lightcone_exercises::program::FILES;
 use lightcone_exercises::{Assignment, MAX_BYTES, Upload};
-use lightcone_sim::program;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
+use lightcone_sim::protocol::program;
 
 use crate::commands::program::author;
 use crate::failure::{Code, Failure};

@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use lightcone_exercises::AnyExercise;
 use lightcone_diagram::chart::Size;
 use lightcone_diagram::{self as diagram, Caption, Flow, Theme, svg_of_either, svg_on, svg_with_caption};
+use lightcone_exercises::AnyExercise;
 use lightcone_labs::{self as labs, Lab, Room, Scenes, Step, StepBeat};
 use lightcone_raster::Painter;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::Streams;
 use crate::args::{FigureSize, FiguresArgs};

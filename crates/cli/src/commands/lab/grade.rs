@@ -23,7 +23,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use lightcone_exercises::{Grader, Grades, HandIn, Points, Row};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use self::feedback::Feedback;
 use self::files::StudentFile;

@@ -10,7 +10,7 @@ use lightcone_labs::Lab;
 use lightcone_lectures::deck::SlideMaker;
 use lightcone_lectures::step_text;
 use lightcone_raster::Painter;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use super::{figures, open};
 use crate::Streams;

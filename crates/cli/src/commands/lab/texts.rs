@@ -8,7 +8,7 @@ use std::path::Path;
 use lightcone_diagram::escape_markup;
 use lightcone_diagram::typeface::{FACES, NAME};
 use lightcone_labs::{self as labs, Block, CHAPTERS, Inline, Lab, Step, Target, TaskKind, course};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 use serde_json::{Value, json};
 
 use crate::failure::{Code, Failure};

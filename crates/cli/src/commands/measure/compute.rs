@@ -7,7 +7,7 @@ use std::sync::mpsc::{self, Sender};
 use std::thread;
 
 use lightcone_measure::{Plan, Readings, Recorder};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::failure::{Code, Failure};
 use crate::memory::MemoryLimits;

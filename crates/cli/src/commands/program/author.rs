@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 
 use lightcone_exercises::program::{CHECK_WORK, Check, FILES, NAMES, Outcome, Problem};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use super::cores;
 use crate::Streams;

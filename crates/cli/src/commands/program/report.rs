@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use lightcone_exercises::program::{CaseReport, Failed, Outcome, PartReport, Problem, Report};
 use lightcone_formats::link;
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 use serde_json::{Value as Json, json};
 
 /// Returns the URL fragment, including `#`, that opens the failed run at the first sign of the failure.

@@ -3,12 +3,18 @@
 //! Replace this example part by part. Say here what your protocol guarantees, and which paper it follows.
 //! Run its test with `cargo test -p lightcone-features -p lightcone-consensus --lib my_protocol`.
 
-use lightcone_building_blocks::{declare::numbered, operations, params, variants, words::TextOr};
-use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, monitors};
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::{NodeId, Nodes, OpId};
-use lightcone_sim::protocol::{Info, Parts, Pictures, Ctx, Event, Protocol, Rank, Status, Weight};
-use lightcone_sim::{monitor::Monitor, single_step::Local, sorted::Set, time::Ns};
+use lightcone_building_blocks::declare::numbered;
+use lightcone_building_blocks::words::TextOr;
+use lightcone_building_blocks::{operations, params, variants};
+use lightcone_sim::exploration::explored::{Explored, Milestone, Modelled, Setting, System, monitors};
+use lightcone_sim::exploration::single_step::Local;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::default_scenario;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
+use lightcone_sim::protocol::{Info, Parts, Pictures, Rank, Status, Weight};
+use lightcone_sim::sorted::Set;
+use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol};
 
 pub struct MyProtocol(Params);
 
@@ -57,12 +63,8 @@ impl Protocol for MyProtocol {
     const NAME: &str = "my_protocol";
     const TITLE: &str = "My protocol";
     const SUMMARY: &str = "Servers vote, and the one with a majority of votes leads";
-    const INFO: Info = Info {
-        chapter: "Consensus",
-        missing_rule: Variant::missing_rule,
-        ops: &["who"],
-        ..Params::INFO
-    };
+    const INFO: Info =
+        Info { chapter: "Consensus", missing_rule: Variant::missing_rule, ops: &["who"], ..Params::INFO };
     const PARTS: Parts<Self> = Parts::NONE.with_pictures();
 
     fn new(params: Params, _: Nodes) -> Result<Self, String> {
@@ -176,10 +178,10 @@ impl Modelled for MyProtocol {
 
 #[test]
 fn votes_must_be_on_disk() {
-    use lightcone_sim::{run::Run, scenario::Action, scenario::Scenario};
+    use lightcone_sim::{Action, Run, Scenario};
 
     let has_two_leaders = |variant: &str, seed| {
-        let mut scenario = Scenario { seed, ..MyProtocol::scenario(None) };
+        let mut scenario = Scenario { seed, ..default_scenario::<MyProtocol>(None) };
         scenario.params.insert("variant".to_owned(), variant.into());
         for node in (0..3).map(NodeId::server) {
             scenario.push(Ns::s(1), Action::Crash { node });

@@ -8,8 +8,8 @@ mod reader;
 use std::hash::Hasher;
 
 use lightcone_labs::Practice;
+use lightcone_sim::ProtocolEntry;
 use lightcone_sim::hash::PortableHasher;
-use lightcone_sim::registry::ProtocolEntry;
 
 pub use self::lines::BadLine;
 use self::lines::{bare, lines};

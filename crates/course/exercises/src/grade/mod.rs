@@ -10,9 +10,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use lightcone_labs::{AnswerKind, GAVE_UP, Judge, Lab, Practice, Prediction, Task, end, right};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use self::programs::Checked;
 pub use self::programs::Marking;

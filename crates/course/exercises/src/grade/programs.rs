@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::{Mutex, mpsc};
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 use super::{Cell, Grader, Item, Mark};
 use crate::HandIn;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use super::{CHECK_WORK, Check, Outcome, Problem};
 

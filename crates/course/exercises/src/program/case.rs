@@ -1,12 +1,10 @@
 //! An exercise's named scenarios.
 
 use lightcone_hunt::Cue;
-use lightcone_sim::call::CallStatus;
-use lightcone_sim::ids::{EventId, NodeId, OpSource};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, OpSource};
+use lightcone_sim::protocol::call::CallStatus;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
 use serde::{Deserialize, Serialize};
 
 /// The limit on the work of running one named scenario.

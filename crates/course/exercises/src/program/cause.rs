@@ -2,14 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
 use lightcone_sim::protocol::LogItem;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::Form;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario, Session};
 use serde::{Deserialize, Serialize};
 
 use super::WATCH;
@@ -88,7 +86,8 @@ fn violation(session: &dyn Session) -> Option<Sign> {
     let violations = session.trace().violations();
     let is_sound = |monitor| {
         let mut own = violations.iter().filter(|violation| violation.monitor == monitor);
-        own.next().is_some_and(|first| first.event.index > 1 && !lightcone_javascript::is_property_error(first))
+        own.next()
+            .is_some_and(|first| first.event.index > 1 && !lightcone_javascript::is_property_error(first))
     };
     let first = violations.iter().find(|it| !it.event.node.is_client() && is_sound(it.monitor))?;
 

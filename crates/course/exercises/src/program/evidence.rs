@@ -4,18 +4,15 @@
 use lightcone_formats::evidence::Evidence;
 use lightcone_formats::link::Document;
 use lightcone_hunt::{Failure, judge_history};
-use lightcone_sim::call::CallStatus;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
-use lightcone_sim::promise::Guarantee;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::call::CallStatus;
+use lightcone_sim::protocol::program;
+use lightcone_sim::protocol::promise::Guarantee;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::OpRecord;
 use lightcone_sim::words::earliness;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario, Session};
 
 use super::cause::{WORK, symptom};
 use super::slice::{Slicer, beginning};

@@ -13,9 +13,8 @@ mod slice;
 mod students;
 
 use lightcone_hunt::{FixedParts, Hunt};
-use lightcone_sim::program::{self, EXERCISE, RULES};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::program::{self, EXERCISE, RULES};
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde::Deserialize;
 
 use self::case::Case;

@@ -2,9 +2,7 @@
 //! worker can try one.
 
 use lightcone_hunt::{Block, FixedParts, Hunt, Shrinker, Tally};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use serde::{Deserialize, Serialize};
 
 use super::{Case, Failed, Verdict, find_cause, rounds};

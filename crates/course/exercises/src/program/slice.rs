@@ -4,14 +4,12 @@ use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::iter::successors;
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
-use lightcone_sim::protocol::Field;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::{Field, program};
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind, OpRecord};
+use lightcone_sim::{NodeId, Ns, Session};
 
 /// The maximum length of the chain of triggering steps that `way_to` returns for one event.
 const MAX_HOPS: usize = 8;

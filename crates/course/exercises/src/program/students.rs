@@ -1,7 +1,7 @@
 //! The students' copy of a lecturer's exercise. It lacks the hidden cases, the mistakes and the solution.
 
-use lightcone_sim::program::{EXERCISE, RULES};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
+use lightcone_sim::protocol::program::{EXERCISE, RULES};
 use serde_json::{Value as Json, json};
 
 use super::Problem;

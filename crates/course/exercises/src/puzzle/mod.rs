@@ -5,14 +5,14 @@ mod search;
 
 use std::hash::Hasher;
 
-use lightcone_labs::{Judge, Predicate, course, end, link_checkers};
+use lightcone_labs::predicate::Predicate;
+use lightcone_labs::{Judge, course, end, link_checkers};
 pub use lightcone_moves::Puzzle;
 use lightcone_moves::{BadMoves, OwnMove};
 use lightcone_sim::hash::PortableHasher;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
+use lightcone_sim::{ProtocolEntry, Scenario};
 
 pub use self::ladder::{Rung, ladder};
 

@@ -1,10 +1,10 @@
 //! Makes random moves, to find solutions that a puzzle's author has missed.
 
 use lightcone_moves::{Demo, Fate, Fault, Gesture};
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::session::PendingItem;
+use lightcone_sim::{Action, NodeId, Scenario, Session};
 use rand::seq::IndexedRandom;
 use rand::{Rng, RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;

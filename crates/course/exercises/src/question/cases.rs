@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use itertools::Itertools;
 use lightcone_labs::Topic;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use serde::Deserialize;
 
 use crate::exercise::Dice;

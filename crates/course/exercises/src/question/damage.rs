@@ -6,8 +6,7 @@ use lightcone_diagram::{Flow, Selected, Theme};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::{Screen, Size};
 use lightcone_sim::ids::EventId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::rules;
+use lightcone_sim::{ProtocolEntry, rules};
 
 use super::Question;
 use super::observe::Played;

@@ -7,8 +7,8 @@ use lightcone_diagram::{Flow, LayerKind, Scene, Sheet, Theme, svg_on};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::{Screen, Size};
 use lightcone_labs::{Room, end};
+use lightcone_sim::protocol::Start;
 use lightcone_sim::recorded::is_sketch;
-use lightcone_sim::registry::Start;
 
 use super::{Part, Question};
 use crate::marks::Marks;

@@ -21,8 +21,8 @@ mod typed;
 
 use lightcone_formats::link::Document;
 use lightcone_labs::Topic;
+use lightcone_sim::ProtocolEntry;
 use lightcone_sim::protocol::LogItem;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::rules::{Card, Section};
 
 use self::cases::{Draw, Table, of_seed};

@@ -3,14 +3,11 @@
 use lightcone_consensus::paxos::Paxos;
 use lightcone_consensus::raft::Raft;
 use lightcone_formats::link::{Document, from_moves};
-use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::{ProtocolEntry, Start};
-use lightcone_sim::rules;
-use lightcone_sim::run::{Cursor, Run};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::Start;
 use lightcone_sim::trace::Cause;
+use lightcone_sim::{Cursor, NodeId, Protocol, ProtocolEntry, Run, Session, rules};
 use lightcone_transactions::two_phase_commit::TwoPhaseCommit;
 
 use super::cases::Draw;
@@ -95,7 +92,9 @@ impl Played {
 
         let runs_line = |&event: &EventId| {
             let line = draw.case.line.as_ref();
-            line.is_none_or(|line| self.session.simulation().marks(event).iter().any(|mark| mark.label == *line))
+            line.is_none_or(|line| {
+                self.session.simulation().marks(event).iter().any(|mark| mark.label == *line)
+            })
         };
         let own = self.session.trace().order().iter().filter(|event| Some(event.node) == draw.you);
         own.copied().rfind(runs_line).map(Some).ok_or("no step runs the case's line".to_owned())

@@ -1,14 +1,13 @@
 //! The rows and parts of Paxos. Section numbers are those of *Paxos Made Simple*.
 
 use itertools::Itertools;
-use lightcone_consensus::paxos::messages::{Msg, Proposal, Timer};
-use lightcone_consensus::paxos::proposer::{Phase, Proposer};
-use lightcone_consensus::paxos::{Paxos, State};
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::synod::Ballot;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::run::Run;
+use lightcone_consensus::paxos::messages::{Msg, Proposal, Timer};
+use lightcone_consensus::paxos::proposer::{Phase, Proposer};
+use lightcone_consensus::paxos::{Paxos, State};
+use lightcone_sim::{NodeId, Run};
 
 use super::observe::{ObservedStep, Practised, Server};
 use super::part::NONE;

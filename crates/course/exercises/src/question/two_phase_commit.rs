@@ -2,9 +2,8 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::commit::{Decision, Vote};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::LogItem;
-use lightcone_sim::run::Run;
+use lightcone_sim::{NodeId, Run};
 use lightcone_transactions::two_phase_commit::coordinator::TxnPhase;
 use lightcone_transactions::two_phase_commit::messages::{Msg, Record, Timer, Txn};
 use lightcone_transactions::two_phase_commit::{COORDINATOR, State, TwoPhaseCommit};

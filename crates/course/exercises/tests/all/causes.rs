@@ -2,7 +2,7 @@
 
 use lightcone_exercises::program::{Cause, Check, Failed, Outcome, Problem};
 use lightcone_protocols::find;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 const TASK: &str = r#"title = "A log"
 lab = ""

@@ -8,10 +8,9 @@ use lightcone_exercises::program::{CHECK_WORK, Check, NAMES, Outcome, Problem};
 use lightcone_exercises::{Assignment, Grader, HandIn, Mark};
 use lightcone_hunt::{FixedParts, Hunt, Strategy};
 use lightcone_protocols::{all, find};
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

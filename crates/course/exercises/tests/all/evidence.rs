@@ -1,7 +1,8 @@
 //! A student's typed answers, and the pictures that a wrong answer gets.
 
 use lightcone_exercises::question::{Part, Question, cases};
-use lightcone_exercises::{AnyExercise, Blank, Exercise, ExerciseKind, Practice, Topic, sheet};
+use lightcone_exercises::{AnyExercise, Blank, Exercise, sheet};
+use lightcone_labs::{ExerciseKind, Practice, Topic};
 use lightcone_protocols::all;
 
 fn question(topic: &str, case: &str) -> Question {

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_exercises::{Exercise, ExerciseKind, Practice, sheet};
 use lightcone_diagram::Theme;
+use lightcone_exercises::{Exercise, sheet};
+use lightcone_labs::{ExerciseKind, Practice};
 
 fn exercise(kind: ExerciseKind, size: u32, seed: u64) -> Exercise {
     Exercise::new(Practice::new(kind, Some(size)).unwrap(), seed)

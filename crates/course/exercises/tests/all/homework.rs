@@ -4,7 +4,7 @@ use std::rc::Rc;
 use lightcone_exercises::{Assignment, Edits, Grader, Grades, HandIn, Mark, Subject, Upload};
 use lightcone_labs::{Lab, course, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 const WEEK: &str = "assignment 1\ntitle Week 3\nlab clocks/vector\nexercise lamport\nexercise lamport 5\n";
 const QUESTION: &str = "clocks/vector/4 question";

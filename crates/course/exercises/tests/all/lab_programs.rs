@@ -3,7 +3,7 @@
 use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_labs::{find, read};
 use lightcone_protocols::all;
-use lightcone_sim::program::{self, VALUES};
+use lightcone_sim::protocol::program::{self, VALUES};
 use serde_json::{Value, json};
 
 /// Hunts a lab's program with these values of its parameters. Returns the sentence of the first failure.

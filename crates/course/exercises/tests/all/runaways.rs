@@ -6,9 +6,8 @@ use lightcone_formats::link::from_json;
 use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_protocols::{all, find};
 use lightcone_sim::runaway::Runaway;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use lightcone_test_data::input_text;
 use serde_json::json;
 

@@ -5,8 +5,8 @@ use std::fs;
 use lightcone_exercises::program::{CHECK_WORK, Check, NAMES, Outcome, Problem};
 use lightcone_hunt::{Finding, FixedParts, Hunt, Strategy, count_faults, judge};
 use lightcone_protocols::find;
-use lightcone_sim::program::RULES;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
+use lightcone_sim::protocol::program::RULES;
 use lightcone_test_data::sample;
 
 /// An exercise's solution, with one text replaced.

@@ -5,8 +5,8 @@ use std::fs;
 use lightcone_exercises::program::{CHECK_WORK, Check, Outcome, Problem};
 use lightcone_hunt::{FixedParts, Hunt, count_faults};
 use lightcone_protocols::find;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ns, Scenario};
 use serde_json::{Value, json};
 
 /// Fails at a get, once a server has heard nothing for `PATIENCE` beats.

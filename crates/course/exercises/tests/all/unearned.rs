@@ -3,7 +3,7 @@
 use lightcone_exercises::program::is_same_program;
 use lightcone_exercises::{Edits, HandIn, Mark};
 use lightcone_labs::{GAVE_UP, course};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_test_data::sample;
 
 use crate::released::marks;

@@ -1,7 +1,7 @@
 //! Collects the searched texts, sentence by sentence.
 
 use crate::{DIRECTION_TAGS, Lesson, Summary};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 use crate::search::Target;

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use crate::{SHORT_COURSE, course, lessons};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 use crate::search::documents::{Document, Field, Sentence};
 use crate::search::query::{Clue, Query, QueryReader, contains};

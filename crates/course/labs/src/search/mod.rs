@@ -11,7 +11,7 @@ mod query;
 mod words;
 
 use crate::{Lesson, Summary};
-use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::ProtocolEntry;
 
 pub use filter::has_all_words;
 pub use index::Index;

@@ -1,10 +1,9 @@
-use lightcone_labs::predicate::HappensBefore;
-use lightcone_labs::{Judge, Lab, Place, Predicate, end, find, read};
+use lightcone_labs::predicate::{HappensBefore, Predicate};
+use lightcone_labs::{Judge, Lab, Place, end, find, read};
 use lightcone_protocols::all;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 use serde::Deserialize;
 
 const LAB: &str = "clocks/vector";

@@ -1,7 +1,6 @@
 use lightcone_labs::{BadLab, Lab, read};
 use lightcone_protocols::{all, find};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 /// A one-step lab with these controls. Semicolons separate their keys.
 fn lab(protocol: &str, controls: &[&str]) -> Result<Lab, BadLab> {

@@ -3,14 +3,13 @@ use lightcone_labs::{
 };
 use lightcone_protocols::all;
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, Ns, Session};
 use lightcone_test_data::sample;
 
 use crate::parsed::labs;
 
-fn run(scenario: lightcone_sim::scenario::Scenario) -> Box<dyn Session> {
+fn run(scenario: lightcone_sim::Scenario) -> Box<dyn Session> {
     let until = scenario.until;
     let entry = lightcone_protocols::find(&scenario.protocol).expect("a known protocol");
     let mut session = (entry.start)(scenario).expect("a valid scenario");
@@ -65,7 +64,7 @@ fn the_loss_of_the_last_messenger_parts_the_generals_and_no_other_single_loss_do
             scenario.params.insert("messengers".to_owned(), messengers.into());
             for number in (0..messengers).filter(|number| lost >> number & 1 == 1) {
                 // A and B take turns, starting with A. Drop each message just after it is sent.
-                let sender = lightcone_sim::ids::NodeId::server((number % 2) as u16);
+                let sender = lightcone_sim::NodeId::server((number % 2) as u16);
                 let id = MsgId::new(sender, number / 2 + 1);
                 let sent = run(scenario.clone()).trace().message(id).map(|message| message.sent.0);
                 if let Some(sent) = sent {
@@ -86,7 +85,7 @@ fn the_loss_of_the_last_messenger_parts_the_generals_and_no_other_single_loss_do
 #[test]
 fn every_crash_point_of_the_coordinator() {
     let lab = read("txn/2pc", find("txn/2pc").expect("it is there"), all()).expect("it reads");
-    let coordinator = lightcone_sim::ids::NodeId::server(0);
+    let coordinator = lightcone_sim::NodeId::server(0);
     let whole = run(lab.scenario.clone());
     let (mut points, mut blocked) = (0, Vec::new());
     for index in 1..=whole.trace().lane(coordinator).map_or(0, |lane| lane.events.len() as u32) {
@@ -99,8 +98,8 @@ fn every_crash_point_of_the_coordinator() {
             let session = run(scenario);
             assert!(session.trace().violations().is_empty(), "{event} after {after} effects");
             points += 1;
-            let uncertain = lightcone_labs::Predicate::Field(lightcone_labs::predicate::Field {
-                node: lightcone_sim::ids::NodeId::server(1),
+            let uncertain = lightcone_labs::predicate::Predicate::Field(lightcone_labs::predicate::Field {
+                node: lightcone_sim::NodeId::server(1),
                 name: "uncertain".to_owned(),
                 is: None,
                 contains: Some("t1".to_owned()),

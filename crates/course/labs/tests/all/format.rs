@@ -2,7 +2,7 @@ use lightcone_labs::{
     Block, Inline, StepBeat, TEMPLATE, Target, check, check_strictly, linked, paragraphs, read, summed_up,
 };
 use lightcone_protocols::all;
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 fn with(old: &str, new: &str) -> String {
     assert!(TEMPLATE.contains(old), "{old}");

@@ -1,7 +1,8 @@
 use lightcone_labs::{Judge, OFFERED, lessons};
 use lightcone_protocols::all;
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Progress;
 
 fn run(lesson: &lightcone_labs::Lesson) -> Box<dyn Session> {
     let scenario = lesson.scenario(all()).unwrap_or_else(|error| panic!("{}: {error}", lesson.name));

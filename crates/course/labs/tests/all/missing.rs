@@ -1,9 +1,8 @@
 use lightcone_labs::{Judge, catalog, end, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use lightcone_test_data::sample;
 
 fn run(scenario: &Scenario, more: &[Entry]) -> Box<dyn Session> {

@@ -1,7 +1,8 @@
 //! The picture shows the wrong answer that the reader gave.
 
 use lightcone_diagram::{Theme, svg_on};
-use lightcone_labs::{AnswerKind, Predicate, Room, Scene, Scenes, Step, StepBeat, find, read};
+use lightcone_labs::predicate::Predicate;
+use lightcone_labs::{AnswerKind, Room, Scene, Scenes, Step, StepBeat, find, read};
 use lightcone_protocols::all;
 
 use crate::parsed::labs;

@@ -2,11 +2,10 @@
 
 use lightcone_labs::{Lab, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 
 const A: NodeId = NodeId::server(0);
 

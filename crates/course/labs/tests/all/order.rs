@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use lightcone_labs::{end, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 fn run(scenario: Scenario) -> Box<dyn Session> {
     let until = scenario.until;

@@ -3,9 +3,7 @@ use lightcone_labs::{
     CheckReport, Judge, Lab, Room, Scene, Scenes, Selection, StepBeat, check, check_strictly, read,
 };
 use lightcone_protocols::all;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns};
 
 /// A Raft server stores x=1, loses its disk at 1 s, and is asked for x at 1.6 s.
 const AMNESIA: &str = r#"protocol = "raft"

@@ -3,7 +3,7 @@
 use lightcone_diagram::lane_order;
 use lightcone_labs::{Lab, Scene, Scenes, StepBeat, catalog, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_test_data::sample;
 
 fn lab(id: &str) -> Lab {

@@ -1,11 +1,9 @@
 //! A task accepts the moves that its words allow, and a question accepts the diagram's words.
 
-use lightcone_labs::{Judge, Lab, Predicate, Scenes, end, find, read};
+use lightcone_labs::predicate::Predicate;
+use lightcone_labs::{Judge, Lab, Scenes, end, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 fn lab(id: &str) -> Lab {
     read(id, find(id).unwrap(), all()).unwrap()

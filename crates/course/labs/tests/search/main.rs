@@ -5,8 +5,8 @@ mod runs;
 
 use std::sync::LazyLock;
 
-use lightcone_protocols::all;
 use lightcone_labs::search::{Index, Target};
+use lightcone_protocols::all;
 
 static INDEX: LazyLock<Index> = LazyLock::new(|| Index::new(all(), lightcone_labs::find));
 

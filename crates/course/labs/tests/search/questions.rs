@@ -1,7 +1,7 @@
 use std::fs;
 
-use lightcone_protocols::all;
 use lightcone_labs::search::{Index, Target};
+use lightcone_protocols::all;
 
 use crate::{INDEX, labs};
 
@@ -101,7 +101,8 @@ fn nonsense_finds_nothing() {
 
 #[test]
 fn plain_words_belong_to_labs_that_exist() {
-    for line in include_str!("../../src/search/plain_words.txt").lines().filter(|line| !line.starts_with('#')) {
+    for line in include_str!("../../src/search/plain_words.txt").lines().filter(|line| !line.starts_with('#'))
+    {
         let (id, _) = line.split_once(':').unwrap();
         assert!(lightcone_labs::find(id).is_some(), "{id}");
     }

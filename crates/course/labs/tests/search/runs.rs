@@ -1,7 +1,7 @@
 use std::{env, fs};
 
-use lightcone_protocols::all;
 use lightcone_labs::search::Target;
+use lightcone_protocols::all;
 
 use crate::INDEX;
 

@@ -5,13 +5,11 @@ use lightcone_diagram::{Focus, Ink, Selected, Stamps};
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
 use lightcone_labs::sentences;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use super::words;
 
@@ -174,9 +172,9 @@ impl IdleLanes {
             !draft.tells_last_event && !draft.screen.shows_board && draft.screen.question.is_none();
         let is_shown = |name: &str| view.state.as_ref().is_none_or(|state| state.iter().any(|it| it == name));
         let have_state = view.stamps == Stamps::Vector
-            || clients
-                .iter()
-                .any(|&client| run.simulation().pictures(client, draft.now).iter().any(|it| is_shown(it.name)));
+            || clients.iter().any(|&client| {
+                run.simulation().pictures(client, draft.now).iter().any(|it| is_shown(it.name))
+            });
         let are_wanted = have_state || draft.screen.ink.has(Ink::LANES);
         if is_scene && lanes > FEW_LANES && !are_wanted { clients } else { &[] }
     }

@@ -7,9 +7,9 @@ use lightcone_diagram::{Class, Fold, Shape, Target, Telling, Theme, shapes};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Form, Standing};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::{Form, Standing};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::EventKind;
@@ -189,8 +189,8 @@ impl<'a> Pages<'a> {
     /// one. `None` if the author or the protocol has chosen which state to show.
     fn pending_entries(&self, now: Key) -> Option<&'static str> {
         let view = &self.screen.picture.view;
-        let is_chosen =
-            view.state.is_some() && !view.has_auto_state() || !self.run.simulation().legend().columns.is_empty();
+        let is_chosen = view.state.is_some() && !view.has_auto_state()
+            || !self.run.simulation().legend().columns.is_empty();
         if is_chosen || self.screen.shows_states {
             return None;
         }

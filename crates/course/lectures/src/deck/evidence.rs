@@ -2,9 +2,9 @@
 //! figure lacks.
 
 use lightcone_diagram::{Class, Geometry, Scene, Shape, Target, shapes};
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{NodeId, Session};
 
 fn message_of(shape: &Shape) -> Option<MsgId> {
     if let Target::Message(id) | Target::Head(id) = shape.target? { Some(id) } else { None }

@@ -5,8 +5,7 @@ use lightcone_diagram::focus::find;
 use lightcone_diagram::{Focus, Theme};
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use super::draft::Draft;
 use super::fit::{Group, overfull};

@@ -8,8 +8,7 @@ use lightcone_diagram::{Class, Flow, Geometry, Labels, Scene, Sheet, Target, The
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::{PictureLayout, Screen, Size};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 
 use super::clutter::leaders_px;
 use super::draft::{Draft, IdleLanes};

@@ -1,16 +1,16 @@
 //! The slides of a lab. A slide holds a few sentences, and its notes hold the step's whole text.
 
-use lightcone_exercises::AnyExercise;
 use lightcone_diagram::chart::{Plot, Size};
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Flow, Sheet};
+use lightcone_exercises::AnyExercise;
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
 use lightcone_labs::{Room, Scene, Scenes, StepBeat};
+use lightcone_sim::Action;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
 
 use super::draft::Draft;
 use super::fit::TEXT_PX;
@@ -205,7 +205,8 @@ fn is_blank(scene: &Scene) -> bool {
     }
 
     let has_log = |node| run.log(node, scene.playhead, 0, 0).is_some_and(|log| log.length > 0);
-    let pictures: Vec<_> = trace.nodes().iter().flat_map(|node| run.simulation().pictures(node, scene.playhead)).collect();
+    let pictures: Vec<_> =
+        trace.nodes().iter().flat_map(|node| run.simulation().pictures(node, scene.playhead)).collect();
     let are_alike = pictures.iter().all(|one| pictures.iter().all(|it| it.name != one.name || it == one));
     are_alike && !trace.nodes().iter().any(has_log)
 }

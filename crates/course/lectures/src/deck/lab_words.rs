@@ -3,8 +3,7 @@
 
 use lightcone_formats::slides::Slide;
 use lightcone_labs::{Lab, Scene, Step, StepBeat, paragraphs, sentences};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry};
 
 use super::words;
 use crate::LabBeat;

@@ -24,9 +24,7 @@ use lightcone_formats::link::{self, Document};
 use lightcone_formats::slides::Slide;
 use lightcone_labs::{Claim, Lab};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, ProtocolEntry, Session};
 
 pub use self::run::{MAX_SLIDES, Pace, moments};
 pub use self::words::event_title;

@@ -1,15 +1,15 @@
 //! The moments of a story that get a slide, and their titles.
 
 use lightcone_formats::slides::Slide;
-use lightcone_sim::ids::{EventId, MsgId, NodeId, OpId};
+use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::scenario::{Action, Words};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::Form;
+use lightcone_sim::scenario::Words;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{Cause, EventKind};
 use lightcone_sim::words::Names;
+use lightcone_sim::{Action, NodeId, Session};
 
 use super::words::{self, event_title};
 
@@ -85,8 +85,11 @@ fn of_episode(run: &dyn Session, episode: Episode<'_>) -> Vec<Key> {
 
     let has_moved_on = moment < end && {
         let before = run.simulation().pictures(node, moment);
-        let mut counts =
-            run.simulation().pictures(node, end).into_iter().filter(|it| matches!(it.form, Form::Count { .. }));
+        let mut counts = run
+            .simulation()
+            .pictures(node, end)
+            .into_iter()
+            .filter(|it| matches!(it.form, Form::Count { .. }));
         counts.any(|count| !before.contains(&count))
             || run.trace().status(node, moment) != run.trace().status(node, end)
     };

@@ -1,14 +1,14 @@
 //! The slides of a run, a sketch or a lesson.
 
-use lightcone_exercises::puzzle::Puzzle;
 use lightcone_diagram::focus::find;
 use lightcone_diagram::{Focus, Ink, lane_order};
+use lightcone_exercises::puzzle::Puzzle;
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
+use lightcone_sim::Session;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story as RunStory;
 
 use super::draft::{Draft, narrowed};
@@ -65,8 +65,9 @@ pub fn moments(run: &dyn Session, screen: &Screen, pace: Pace, end: Key) -> Vec<
     let steps: Vec<Key> = steps.take_while(|&now| now <= end).filter(is_wanted).collect();
     let mut moments: Vec<Key> = trace.plain_beats().into_iter().filter(is_wanted).collect();
     if trace.is_sketch() {
-        let shown =
-            steps.iter().filter(|&&now| pace == Pace::Steps || run.sketch().has_own_times() || !only_sends(run, now));
+        let shown = steps
+            .iter()
+            .filter(|&&now| pace == Pace::Steps || run.sketch().has_own_times() || !only_sends(run, now));
         moments = shown.map(|now| Key::end_of(now.at)).collect();
         moments.dedup();
         // Put the last slide at the end of the run, since a sketch's cuts and bars may extend past its last event.

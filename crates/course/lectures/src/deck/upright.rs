@@ -4,7 +4,7 @@ use lightcone_diagram::{Flow, MIN_TEXT_PX, Sheet};
 use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::Slide;
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 
 use super::SlideMaker;
 use super::draft::Draft;

@@ -1,12 +1,12 @@
 //! The titles, notes and footers of slides about a run.
 
 use lightcone_formats::slides::Slide;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Words};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::{Entry, Words};
 use lightcone_sim::trace::{Cause, EventRecord};
 use lightcone_sim::words::{Names, decision, is_blank, moment, sentence};
+use lightcone_sim::{Action, NodeId, Session};
 
 /// The most characters in a title. A longer explanation stands only in the notes.
 const MAX_TITLE: usize = 150;

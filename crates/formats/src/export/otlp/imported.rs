@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::session::{Session, SpanView};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::SpanView;
 use lightcone_sim::trace::EventRecord;
+use lightcone_sim::{Ns, Session};
 use serde_json::{Value, json};
 
 use super::{INTERNAL, Ids, text, unix};

@@ -13,8 +13,7 @@ use std::collections::BTreeSet;
 
 use lightcone_diagram::{Anchor, Flow, Scene, Sheet, Theme, View};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use crate::drawing::{Drawing, Form, Paint, Primitive, Rgb, Style, Text, path_data, rounded};
 use crate::picture::{Picture, Screen, Size};

@@ -1,10 +1,10 @@
 use lightcone_formats::link::Document;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Progress;
+use lightcone_sim::{Scenario, Session};
 
 #[allow(dead_code)]
-pub fn names() -> &'static [lightcone_sim::registry::ProtocolEntry] {
+pub fn names() -> &'static [lightcone_sim::ProtocolEntry] {
     lightcone_protocols::all()
 }
 

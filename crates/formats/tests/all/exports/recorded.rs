@@ -1,13 +1,12 @@
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import::{self, ExternalTrace, Kind};
 use lightcone_formats::link::{Document, from_fragment, from_json, to_fragment, to_json};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::{is_recorded, whole};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Progress;
 use lightcone_sim::trace::{FateKind, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 pub(super) fn open(trace: &ExternalTrace) -> Box<dyn Session> {
     start(&import::scenario(trace, "a log").expect("a scenario"))

@@ -1,6 +1,6 @@
 //! Counterexamples of TLC, Apalache and Quint.
 
-use lightcone_sim::scenario::Action;
+use lightcone_sim::Action;
 use serde_json::{Value, json};
 
 use super::{arrows, extent, lines, opened, read, trace};

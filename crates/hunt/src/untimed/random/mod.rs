@@ -10,9 +10,9 @@ mod turns;
 
 use std::collections::VecDeque;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::{Hazard, Hazards, Promises};
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::protocol::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Scenario};
 
 use self::turns::Habits;
 use super::Untimed;

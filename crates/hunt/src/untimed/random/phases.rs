@@ -1,7 +1,7 @@
 //! Draws a run of phases, for a protocol without leaders. In a phase, a server's latest request reaches some servers,
 //! and they answer. Each phase has its own quorum, and many calls stop halfway.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::Draw;
 use crate::draw::Calls;

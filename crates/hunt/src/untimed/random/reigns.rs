@@ -2,7 +2,7 @@
 //! its calls while no messages are in flight. Here a call can arrive while the leader's earlier messages or their
 //! replies are in flight, so a reply can refer to an older state of the leader.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::Draw;
 use crate::draw::Calls;

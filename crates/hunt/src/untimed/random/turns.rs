@@ -1,7 +1,7 @@
 //! Draws a run of *turns*. In each turn, one server (the *actor*) is connected to a few others, stands for election if
 //! the protocol has leaders, and handles calls. It is often cut off in the middle of that work.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use super::Draw;
 use crate::draw::Calls;

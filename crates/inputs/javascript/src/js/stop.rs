@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lightcone_sim::program::at_line;
+use lightcone_sim::protocol::program::at_line;
 
 use super::value::Value;
 

@@ -2,8 +2,7 @@
 
 use lightcone_explore::{Assumptions, Budgets, Limits, Network, Progress, Search, Space, Watched};
 use lightcone_javascript::Own;
-use lightcone_sim::time::Ns;
-use lightcone_sim::validate;
+use lightcone_sim::{Ns, validate};
 use serde_json::json;
 
 use crate::stories::{action, play};

@@ -1,8 +1,8 @@
 //! From a variable to the event and the line that last changed it.
 
 use lightcone_javascript::last_change;
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use lightcone_story::A;
 use serde_json::json;
 

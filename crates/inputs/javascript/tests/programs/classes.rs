@@ -1,6 +1,6 @@
 //! Instances in a server's memory, in its messages and on its disk.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::{A, B, C};
 

@@ -1,6 +1,6 @@
 //! Objects keep their identity from one handler to the next.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_story::{A, B};
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use lightcone_sim::scenario::{Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Ns, Scenario};
 use lightcone_story::{A, Dice, open_with, seeds};
 use lightcone_test_data::{needs_node, sample};
 use serde_json::json;

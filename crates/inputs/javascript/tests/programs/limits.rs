@@ -2,9 +2,9 @@
 
 use std::fs;
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Progress;
-use lightcone_sim::time::Ns;
 use lightcone_story::{A, Dice, seeds};
 use lightcone_test_data::{is_sample, sample};
 

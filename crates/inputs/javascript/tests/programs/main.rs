@@ -12,9 +12,8 @@ mod tallies;
 mod waiting;
 mod warnings;
 
-use lightcone_sim::program;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::program;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use lightcone_story::{Played, open_with};
 
 const ABD: &str = include_str!("../../programs/abd.js");

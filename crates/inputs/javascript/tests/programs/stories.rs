@@ -1,8 +1,7 @@
 //! What the author of a program sees of its run.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::{A, B, Played, open_with, with};
 use serde_json::json;
 

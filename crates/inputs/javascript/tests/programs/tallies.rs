@@ -1,8 +1,8 @@
 //! What the story says of a call that waits for `quorum`.
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::{Part, Story, Tally};
-use lightcone_sim::time::Ns;
 use lightcone_story::clients::cut;
 use lightcone_story::{A, B, C, with_script};
 

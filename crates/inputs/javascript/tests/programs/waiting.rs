@@ -1,10 +1,9 @@
 //! Handlers that wait: for timers, for requests and for each other.
 
-use lightcone_explore::{Budgets, Network, Progress, Watched};
 use lightcone_building_blocks::model::{Exploring, Searched, Setup};
+use lightcone_explore::{Budgets, Network, Progress, Watched};
 use lightcone_javascript::Own;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use lightcone_story::clients::cut;
 use lightcone_story::{A, B, C, with_script};
 use lightcone_test_data::needs_node;

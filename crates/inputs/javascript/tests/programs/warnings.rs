@@ -84,7 +84,9 @@ fn no_shipped_program_has_a_warning() {
     }
 
     let mut exercises = 0;
-    for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../course/exercises/programs")).unwrap() {
+    for entry in
+        fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../course/exercises/programs")).unwrap()
+    {
         let folder = entry.unwrap().path();
         let Ok(rules) = fs::read_to_string(folder.join("rules.js")) else { continue };
         let start = fs::read_to_string(folder.join("start.js")).unwrap();

@@ -6,8 +6,7 @@ use lightcone_formats::link::{self, Document};
 use lightcone_formats::page;
 use lightcone_formats::picture::Picture;
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, recorded};
 use serde_json::Map;
 
 use super::recording::{IN_STORY, RecordedStory, draw};

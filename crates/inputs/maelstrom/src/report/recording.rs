@@ -5,12 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::pauses;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::{self, Detail, LoggedEvent, Lost, Recording};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, pauses};
 use serde_json::Value;
 
 use super::selection::{KEPT, Selection};

@@ -10,10 +10,8 @@ use lightcone_maelstrom::record::{
     Ending, Fate, Fault, FaultKind, LogLine, Loss, Party, Problem, Record, Role, Workload,
 };
 use lightcone_maelstrom::report::{self, Report};
-use lightcone_sim::recorded;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Ns, Session, recorded};
 use serde_json::{Value, json};
 
 use crate::script::{MS, Script};

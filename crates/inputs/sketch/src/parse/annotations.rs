@@ -1,8 +1,7 @@
 //! Reads the lines `frame`, `span` and `clock`.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Annotation;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::{Parsed, Reader};
 use crate::model::{Time, excerpt};

@@ -4,7 +4,8 @@ mod drawing;
 mod foreign;
 mod typed;
 
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::Session;
+use lightcone_sim::session::Progress;
 
 fn run(text: &str) -> Box<dyn Session> {
     let scenario = lightcone_sketch::scenario(text);

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::session::Session;
 
 use crate::audit::{Finding, Kind, diagram};
 use crate::base::classes::Class;

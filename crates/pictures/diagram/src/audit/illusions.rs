@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::sorted::{Map, Set};
 
 use crate::audit::collisions::DOTS;

@@ -11,7 +11,7 @@ mod reading;
 
 use std::fmt;
 
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 
 use crate::audit::collisions::collisions;
 use crate::audit::owners::Body;

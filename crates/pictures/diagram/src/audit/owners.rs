@@ -1,8 +1,8 @@
 //! Compares a diagram's body with the texts that `Layout::texts` lists: each required text must be drawn, and each text
 //! must be next to its own mark.
 
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
 use crate::audit::collisions::{DOTS, collisions, strong_arrows};

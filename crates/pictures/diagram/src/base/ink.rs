@@ -3,7 +3,7 @@
 
 use std::ops::BitOr;
 
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 use lightcone_sim::trace::Trace;
 
 use crate::base::view::{Stamps, TimeScale, View};

@@ -6,9 +6,9 @@
 
 use std::fmt::Write;
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::ink::Ink;
 
@@ -34,7 +34,9 @@ pub fn hue(epoch: u64) -> u8 {
 pub fn ordinal(session: &dyn Session, epoch: Option<u64>) -> Option<u64> {
     const STATUSES: usize = 64;
     let trace = session.trace();
-    if !Ink::of_run(trace).has(Ink::RIVALS) || epoch? == 0 || session.simulation().epoch_name(epoch?) == epoch?.to_string()
+    if !Ink::of_run(trace).has(Ink::RIVALS)
+        || epoch? == 0
+        || session.simulation().epoch_name(epoch?) == epoch?.to_string()
     {
         return epoch;
     }

@@ -6,7 +6,8 @@
 use std::fmt::Write;
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, OpId, TimerId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EntryId, EventId, MsgId, OpId, TimerId};
 
 use crate::base::classes::{Class, LayerKind};
 use crate::base::view::Flow;

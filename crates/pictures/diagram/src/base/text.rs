@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 /// The widths of the printable ASCII characters, in thousandths of an em. Each is the larger of the
 /// typeface's and that of its first fallbacks, Arial and Liberation Sans. `fonts/subset.py` prints them.

@@ -1,12 +1,12 @@
 //! View settings ([`View`]), the available size ([`Space`]), and the position in the run ([`Frame`]).
 
 use lightcone_sim::ask::Answer;
-use lightcone_sim::cone::Cone;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::causality::cone::Cone;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{NodeId, Ns};
 use serde::{Deserialize, Serialize};
 
 /// The display settings of a diagram. Serialized into shared links, so every field has a default.

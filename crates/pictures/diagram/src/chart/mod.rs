@@ -16,7 +16,6 @@ pub use self::drawn::{PlacedPoint, PlotLayout, Size};
 pub use self::plot::{Cause, Line, Panel, Plot, Point, Style, number, with_unit};
 use crate::base::palette::Theme;
 
-
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Chart {
     pub title: String,

@@ -1,7 +1,7 @@
 //! The data model of a plot of measured runs, and number formatting.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::OpId;
-use lightcone_sim::time::Ns;
 
 use super::draw::caption;
 use super::{Axis, PlacedPoint, PlotLayout, Size, Span};

@@ -1,7 +1,7 @@
 //! Removes what a scene is not about. A few other messages stay, as the *context* of its subjects.
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::{EventId, MsgId};
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 

@@ -1,11 +1,11 @@
 //! Finds the moments at which a story's columns end.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{EventKind, Trace};
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::ink::Ink;
 use crate::content::cast::{NEVER, events_between, is_by_hand, key_of, sent};

@@ -1,8 +1,8 @@
 //! Decides where a scene or a story tells each call, so that its text stands once: on its arrow, or else in a bar.
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::OpRecord;
 
 use crate::base::ink::Ink;

@@ -2,16 +2,15 @@
 //! the reader's own calls, notes and edits, and all other events that are not routine. A *strong* message is emphasized
 //! and may get a label. The others are faint.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, OpSource};
+use lightcone_sim::ids::{EventId, MsgId, OpSource};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::scenario::{Action, Target};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Target;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_sim::words::earliness;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::content::focus::phases;
@@ -74,7 +73,8 @@ impl Thread {
             episode.messages().skip(episode.messages().count().saturating_sub(MESSAGES)).collect();
         // A message that the outcome's event sends is strong if it is a refusal, or if it changes its receiver's role,
         // as the decision of 2PC does.
-        let refuses = |id| session.message(id).is_some_and(|it| session.simulation().legend().is_refusal(&it.label));
+        let refuses =
+            |id| session.message(id).is_some_and(|it| session.simulation().legend().is_refusal(&it.label));
         strong.extend(sent(trace, episode.event()).take(MESSAGES).filter(|&id| {
             episode.rank() != Rank::Setup
                 && (refuses(id) || handler(trace, id, NEVER).is_some_and(|event| changes_role(trace, event)))

@@ -9,9 +9,8 @@
 //! the call.
 
 use lightcone_sim::ids::{EventId, MsgId, TimerId};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, OpRecord};
+use lightcone_sim::{Ns, Session};
 
 use crate::content::names::name_of;
 

@@ -11,11 +11,11 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use imara_diff::{Algorithm, Diff, InternedInput};
-use lightcone_sim::compare::Common;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::compare::Common;
+use lightcone_sim::{NodeId, Session};
 
 use crate::content::names::name_of;
 use crate::content::two::RunPair;

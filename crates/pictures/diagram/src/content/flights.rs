@@ -1,11 +1,11 @@
 //! The messages at a moment: the progress of those in flight, and the fate of those that just ended.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, FateKind, Instant, MessageRecord, Trace};
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::view::View;
 

@@ -9,13 +9,12 @@
 
 use std::ops::RangeInclusive;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, OpId};
+use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::MsgView;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
+use lightcone_sim::{Action, NodeId, Session};
 
 use crate::base::palette::{host_hue, ordinal};
 use crate::base::scene::Target;

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{NodeId, Scenario};
 
 use crate::content::names::name_of;
 

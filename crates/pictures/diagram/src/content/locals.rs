@@ -1,8 +1,8 @@
 //! Folds consecutive local events of a host in a log into one mark with a count.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::{EventKind, Lane};
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::view::View;
 use crate::content::table::is_error;

@@ -1,9 +1,9 @@
 //! The servers' logs side by side: what each holds at an index, how far it is committed, and where logs disagree.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogItem, SharedUpTo, Weight};
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogRow {

@@ -1,9 +1,9 @@
 //! Finds all-to-all phases, so that consecutive ones can be drawn in different colours.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{NodeId, Session};
 
 /// The number of initial events to scan for phases.
 const FIRST_EVENTS: usize = 600;

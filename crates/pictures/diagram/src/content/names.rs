@@ -1,8 +1,7 @@
 //! The names of nodes, cuts and roles, as a picture shows them.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
 pub(crate) use lightcone_sim::words::name as name_of;
+use lightcone_sim::{Action, NodeId, Scenario};
 
 /// Abbreviates a word of more than six letters: `follower` becomes `foll.`
 pub(crate) fn abbreviation(word: &str) -> String {

@@ -3,9 +3,9 @@
 //! The first candidate keeps the epoch's hue. Each later one is a **rival**, with a hue of its own while it is a
 //! candidate. That hue depends only on earlier events, so neither a step nor an edit changes it.
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::protocol::{Status, Weight};
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Episode;
 use lightcone_sim::trace::{Cause, Trace};
 

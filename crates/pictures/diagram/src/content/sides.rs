@@ -1,11 +1,9 @@
 //! Orders the lanes so that the nodes on each side of a partition are adjacent.
 
-use lightcone_sim::ids::{EntryId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EntryId;
 use lightcone_sim::sorted::{self, Map, Set};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use crate::base::view::{Focus, View};
 

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use crate::base::text::brief;
 use crate::content::differences::without_numbers;
@@ -39,7 +38,8 @@ fn totals(session: &dyn Session) -> Totals {
     let mut totals = Totals::new();
     for &id in session.trace().order() {
         let (Some(words), Some(lasted)) = (session.words(id), session.spans().lasted(id)) else { continue };
-        let parts: u64 = session.spans().parts(id).iter().filter_map(|&part| Some(session.spans().lasted(part)?.0)).sum();
+        let parts: u64 =
+            session.spans().parts(id).iter().filter_map(|&part| Some(session.spans().lasted(part)?.0)).sum();
         let sum = totals.entry((name_of(session.scenario(), id.node), without_numbers(words))).or_default();
         if sum.times == 0 {
             sum.what = words.to_owned();

@@ -1,9 +1,8 @@
 //! Finds stale leaders: nodes that still lead an epoch while another node leads a later one.
 
 use lightcone_sim::protocol::{Status, Weight};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Lane};
+use lightcone_sim::{Ns, Session};
 
 /// A leader that a leader of a later epoch has superseded.
 #[derive(Clone, Copy, Debug)]

@@ -1,8 +1,8 @@
 //! The values of logical clocks at events, as text.
 
 use lightcone_sim::causality::logical::LogicalClocks;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::view::{Stamps, View};
 

@@ -1,11 +1,9 @@
 //! Describes a node's status as text: crashed, paused or Byzantine, and the error of its clock.
 
 use lightcone_sim::clock::Segment;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Lane, Trace};
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::text::brief;
 

@@ -1,11 +1,10 @@
 //! The event table: a one-sentence row for each event of a run, and row filters.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::reports_error;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::{EventKind, Trace};
-use lightcone_sim::words;
+use lightcone_sim::{NodeId, Session, words};
 
 /// The event categories to filter by, as (name, event kinds).
 pub const SORTS: [(&str, &[EventKind]); 7] = [
@@ -70,7 +69,8 @@ pub fn events(session: &dyn Session, filter: &Filter, until: Key, known_until: K
     let text = filter.text.trim().to_ascii_lowercase();
     let is_match = |id: &EventId| {
         filter.takes(trace, *id)
-            && (text.is_empty() || words::sentence(session, *id, known_until).to_ascii_lowercase().contains(&text))
+            && (text.is_empty()
+                || words::sentence(session, *id, known_until).to_ascii_lowercase().contains(&text))
     };
     trace.order()[..trace.count_until(until)].iter().copied().filter(is_match).collect()
 }

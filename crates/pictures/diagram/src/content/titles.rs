@@ -1,8 +1,8 @@
 //! Describes a message for screen readers, and tells whether a crash wiped the disk.
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::{EventKind, FateKind, Trace};
 
 use crate::content::names::name_of;

@@ -1,6 +1,6 @@
 //! A pair of runs to compare.
 
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 
 /// The run or runs in which an event or message occurs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

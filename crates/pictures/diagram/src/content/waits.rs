@@ -1,15 +1,15 @@
 //! The timers that a story draws as bars: the one whose firing decides an episode, and a *beaten* one, which was still
 //! running on another node at that moment.
 
-use lightcone_sim::ids::{EventId, NodeId, TimerId};
+use lightcone_sim::ids::{EventId, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Deadline, Form, Picture};
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::protocol::pictures::{Deadline, Form, Picture};
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::skew::Skew;
 use lightcone_sim::story::Episode;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::text::brief;
 use crate::content::cast::key_of;

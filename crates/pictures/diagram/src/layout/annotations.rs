@@ -2,10 +2,9 @@
 
 use std::cmp::Reverse;
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::STEP;
-use lightcone_sim::session::{Annotation, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Annotation;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Anchor;

@@ -1,12 +1,12 @@
 //! Places the bands for script entries. A partition is a wall between its sides, a single cut is a small band at the
 //! receiver, and a load change is a band beside the clients.
 
-use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
+use lightcone_sim::scenario::Entry;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::base::palette::hue;
 use crate::base::place::{Place, at};

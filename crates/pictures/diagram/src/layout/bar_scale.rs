@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use lightcone_sim::Ns;
 use lightcone_sim::recorded::STEP;
-use lightcone_sim::time::Ns;
 
 use crate::base::text::grouped;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
 

@@ -1,6 +1,7 @@
 //! Places a sketch's cuts, and labels each as consistent or inconsistent.
 
-use lightcone_sim::session::{CutLine, Session};
+use lightcone_sim::Session;
+use lightcone_sim::session::CutLine;
 
 use crate::base::place::{Place, at};
 use crate::base::view::TimeScale;
@@ -19,7 +20,8 @@ pub(crate) struct PlacedCut<'a> {
 impl Layout {
     pub(crate) fn cut_lines<'a>(&self, session: &'a dyn Session) -> Vec<PlacedCut<'a>> {
         session
-            .sketch().cut_lines()
+            .sketch()
+            .cut_lines()
             .iter()
             .enumerate()
             .filter_map(|(number, cut)| self.cut_line(number, cut))

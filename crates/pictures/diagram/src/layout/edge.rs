@@ -1,6 +1,6 @@
 //! Measures the labels of the time axis, so that the viewport can start without cutting one.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::base::text::width;
 use crate::base::view::{Flow, TimeScale};

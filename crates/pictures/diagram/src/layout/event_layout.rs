@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, MessageRecord, Trace};
+use lightcone_sim::{Ns, Session};
 
 use crate::base::palette::hue;
 use crate::base::view::{Space, TimeScale, View};

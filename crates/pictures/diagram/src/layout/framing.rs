@@ -7,9 +7,8 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Lane, Trace};
+use lightcone_sim::{Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::scene::Target;

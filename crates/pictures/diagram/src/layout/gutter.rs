@@ -1,7 +1,6 @@
 //! Computes the size of the gutter that holds the lanes' heads.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::text::{bold_width, width};
 use crate::base::view::{Flow, View};

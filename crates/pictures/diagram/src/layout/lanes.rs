@@ -1,7 +1,7 @@
 //! Lane order and positions.
 
-use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{NodeId, Nodes};
 
 use crate::base::view::{Flow, Space, View};
 use crate::content::groups::Group;

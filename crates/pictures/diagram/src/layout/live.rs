@@ -1,8 +1,8 @@
 //! The spacing and the last event of a live view, in which a reader follows the run message by message.
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use crate::base::ink::Ink;
 use crate::base::scene::Target;

@@ -1,9 +1,8 @@
 //! Spacing, derived from text size, zoom and typical message latency.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::scenario::Timing;
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::view::{Labels, Space, Stamps, View};
 use crate::content::stamps;

@@ -41,14 +41,12 @@ pub(crate) mod walk;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_sim::cone::Cone;
-use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes, OpId};
+use lightcone_sim::causality::cone::Cone;
+use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Trace};
+use lightcone_sim::{NodeId, Nodes, Ns, Scenario, Session};
 
 use crate::base::ink::Ink;
 use crate::base::place::at;

@@ -1,7 +1,6 @@
 //! Arranges the lanes' names so that none has to be shortened.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::text::{BOLD, bold_width, widest, wrap, wrap_into};
 use crate::base::view::{Flow, View};

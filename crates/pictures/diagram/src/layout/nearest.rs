@@ -1,7 +1,7 @@
 //! Hit testing: finds the event or message under the pointer.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::place::Place;
 use crate::base::scene::Target;

@@ -3,8 +3,8 @@
 
 use std::fmt;
 
+use lightcone_sim::Ns;
 use lightcone_sim::recorded::STEP;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
 use crate::base::text::width;

@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
 use crate::base::scene::Target;

@@ -3,11 +3,10 @@
 //! fits between two of them. In a run, only violations and notes make claims. A focus must fit a fixed length, so there
 //! only the texts that fitted badly in an earlier attempt make claims.
 
-use lightcone_sim::ids::{EventId, NodeId, OpId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::{Annotation, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, OpId};
+use lightcone_sim::session::Annotation;
 use lightcone_sim::trace::{Instant, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use crate::base::scene::Target;
 use crate::base::text::{BOLD, LEADING, breaks, widest, width, wrap_into};

@@ -1,6 +1,6 @@
 //! Maps times to axis positions: true, warped, or purely causal.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_sim::trace::Instant;
 
 use lightcone_sim::sorted;

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
+use lightcone_sim::{NodeId, Nodes, Session};
 
 use crate::base::view::{Space, Stamps, TimeScale, View};
 use crate::content::fold::{Folds, Stretch};

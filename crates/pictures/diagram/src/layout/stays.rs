@@ -1,7 +1,6 @@
 //! Places the queueing and service time of the calls in focus as bars beside the servers' lanes.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use crate::base::text::{bold_width, brief};
 use crate::content::focus::Stay;

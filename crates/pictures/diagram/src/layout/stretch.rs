@@ -1,8 +1,8 @@
 //! Fits a diagram to the viewport: chooses the zoom, and stretches a short run to give its labels more room.
 
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::STEP;
-use lightcone_sim::session::Session;
 
 use crate::base::view::{Flow, Frame, Space, TimeScale, View};
 use crate::layout::measures::{TAIL, natural_zoom};

@@ -1,9 +1,8 @@
 //! Places tracing spans as strips beside their lanes, with children below their parents.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::{Instant, Lane};
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::palette::lane_hue;
 use crate::base::place::{Place, at};
@@ -120,7 +119,9 @@ impl Rows {
         }
         for id in chain.into_iter().rev() {
             let place = id.index as usize - 1;
-            let Some(span) = session.spans().span(id).filter(|_| self.places[place].is_none()) else { continue };
+            let Some(span) = session.spans().span(id).filter(|_| self.places[place].is_none()) else {
+                continue;
+            };
             let Some(lasted) = span.lasted else { continue };
             let outer = span.parent.filter(|outer| outer.node == id.node);
             let outer = outer.and_then(|outer| *self.places.get(outer.index as usize - 1)?);

@@ -1,8 +1,8 @@
 //! Places arrows between the nodes that communicate through a hidden one.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::trace::Instant;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::place::at;
 use crate::base::scene::Target;

@@ -1,7 +1,7 @@
 //! Places the ticks of a node's own clock along its lane.
 
+use lightcone_sim::Ns;
 use lightcone_sim::clock::Segment;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
 
 use crate::base::view::{TimeScale, View};

@@ -1,10 +1,10 @@
 //! Keyboard navigation between marks, along and across lanes, with a one-sentence description of each mark.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 use lightcone_sim::words::spoken;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::place::at;
 use crate::base::text::grouped;

@@ -3,8 +3,8 @@
 //! Captions of future events are grey but drawn above the veil that fades the future, so they stay readable. Captions
 //! of past events keep their colour even where they extend past the playhead. The playhead's line passes behind them.
 
+use lightcone_sim::Action;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::trace::Instant;
 
 use crate::base::classes::Class;

@@ -3,10 +3,10 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Session;
 use lightcone_sim::ask::{Answer, LaneAnswer, Tone};
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{PlacedText, at};

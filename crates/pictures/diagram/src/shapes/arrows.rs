@@ -1,8 +1,8 @@
 //! Draws messages as arrows, styled by their fate, such as delivered, dropped or cut off.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::protocol::MsgView;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
 use crate::base::classes::Class;

@@ -1,8 +1,7 @@
 //! Draws the time axis, its labels and breaks, and the playhead.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
-use lightcone_sim::words;
+use lightcone_sim::{Ns, words};
 
 use crate::base::classes::Class;
 use crate::base::ink::Ink;

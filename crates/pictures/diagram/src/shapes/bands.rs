@@ -1,6 +1,6 @@
 //! Draws partitions as hatched walls or tinted sides, and single cuts as small bands at the receiver.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;

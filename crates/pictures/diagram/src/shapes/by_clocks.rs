@@ -6,12 +6,11 @@
 use std::rc::Rc;
 
 use lightcone_sim::ask::Answer;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::skew::{reading, timestamp};
 use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::story::Heading;
-use lightcone_sim::time::LocalNs;
+use lightcone_sim::{LocalNs, NodeId, Session};
 
 use crate::base::classes::Class;
 use crate::base::place::{Place, PlacedText, at};
@@ -229,7 +228,9 @@ impl Panel<'_> {
     fn events(&mut self, dots: &Map<EventId, Place>) {
         let Panel { session, em, .. } = *self;
         let mut all: Vec<(EventId, Place)> = dots.iter().map(|(&id, &dot)| (id, dot)).collect();
-        all.sort_by_cached_key(|&(id, _)| (!session.simulation().reads_clock(id), session.trace().sends(id).is_empty()));
+        all.sort_by_cached_key(|&(id, _)| {
+            (!session.simulation().reads_clock(id), session.trace().sends(id).is_empty())
+        });
 
         for (id, dot) in all {
             let stamp = timestamp(self.reading(id));

@@ -1,8 +1,8 @@
 //! Draws a story's clocks: their ticks, the deciding timers, and the folded events that a logical clock counts.
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::skew::{Skew, timestamp};
-use lightcone_sim::time::Ns;
 
 use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at};

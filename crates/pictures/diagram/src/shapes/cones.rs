@@ -3,12 +3,11 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::cone::Cone;
+use lightcone_sim::causality::cone::Cone;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{Ns, Session};
 
 use crate::base::classes::LayerKind;
 use crate::base::place::{Place, at};

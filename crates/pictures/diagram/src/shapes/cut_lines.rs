@@ -1,7 +1,7 @@
 //! Cuts, and the marks that only a sketch has: frames, spans and the ticks of clocks.
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::illustration::{Form, Kind};
+use lightcone_sim::protocol::illustration::{Form, Kind};
 use lightcone_sim::sorted;
 
 use crate::base::place::{PlacedText, at};

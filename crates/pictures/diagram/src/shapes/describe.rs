@@ -1,9 +1,9 @@
 //! A text description of the diagram, for screen readers.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::words::tooltip;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::text::grouped;
 use crate::base::view::TimeScale;

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::{PendingItem, Session};
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::trace::{Cause, EventKind};
 use lightcone_sim::words::tooltip;
 

@@ -4,9 +4,7 @@ use std::fmt::Write;
 use std::rc::Rc;
 
 use lightcone_sim::ask::Endings;
-use lightcone_sim::decimal;
-use lightcone_sim::rules;
-use lightcone_sim::session::Session;
+use lightcone_sim::{Session, decimal, rules};
 
 use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{PlacedText, at, px};

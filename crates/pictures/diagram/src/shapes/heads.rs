@@ -1,9 +1,9 @@
 //! Draws the lanes' heads: each node's name, current role and epoch, fault state and clock error.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::classes::Class;
 use crate::base::palette::{hue, hue_in};

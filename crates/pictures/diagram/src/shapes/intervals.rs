@@ -1,6 +1,6 @@
 //! Draws a clock's uncertainty interval (Corbett et al., *Spanner*, 2012, §3) as a bar along its lane.
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::base::ink::Ink;
 use crate::base::place::at;

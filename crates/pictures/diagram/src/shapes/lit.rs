@@ -4,10 +4,9 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::classes::LayerKind;
 use crate::base::palette::lane_hue;
@@ -131,7 +130,8 @@ impl<'a> Rows<'a> {
     }
 
     fn add(&mut self, session: &dyn Session, event: EventId, parent: Option<EventId>) {
-        let (Some(record), Some(lasted)) = (session.trace().event(event), session.spans().lasted(event)) else {
+        let (Some(record), Some(lasted)) = (session.trace().event(event), session.spans().lasted(event))
+        else {
             return;
         };
         let (from, to) = (record.at(), record.at() + lasted);

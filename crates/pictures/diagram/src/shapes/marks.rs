@@ -1,6 +1,7 @@
 //! Draws the marks on lanes: events, timers, crashes, recoveries and folded messages.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::trace::{EventKind, EventRecord, Instant};
 use lightcone_sim::words::tooltip;

@@ -2,9 +2,9 @@
 
 use std::cell::RefCell;
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
 use crate::base::scene::Target;

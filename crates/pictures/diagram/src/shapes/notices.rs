@@ -1,10 +1,9 @@
 //! The list below a view that cannot show most events. It holds the author's remarks, the active faults, and the first
 //! violation.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::classes::Class;
 use crate::base::place::PlacedText;

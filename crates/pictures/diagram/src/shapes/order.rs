@@ -3,10 +3,10 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Session;
 use lightcone_sim::ask::Answer;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{PlacedText, at};

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::session::Session;
 
 use crate::base::palette::hue_in;
 use crate::base::place::at;

@@ -1,6 +1,6 @@
 //! Draws communication through a hidden node as dashed arrows between the visible nodes.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use crate::base::classes::Class;
 use crate::base::scene::Target;

@@ -18,7 +18,6 @@ use crate::shapes::pen::{PathBuilder, Pen};
 
 pub use crate::layout::bars::Extent;
 
-
 /// Extra CSS rules for witnesses, for both themes.
 pub const CSS: &str = include_str!("witness.css");
 

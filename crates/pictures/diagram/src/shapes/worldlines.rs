@@ -2,10 +2,10 @@
 //! node is down, looks like a ladder while it is paused, and is doubled while it waits for the disk. Ticks show the
 //! node's own clock.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
+use lightcone_sim::{NodeId, Ns};
 
 use crate::base::palette::{host_hue, hue_in};
 use crate::base::place::at;

@@ -6,9 +6,7 @@ use lightcone_diagram::audit::{self, Kind};
 use lightcone_diagram::text::width;
 use lightcone_diagram::{Anchor, Flow, Frame, Geometry, Layout, Scene, Shape, Space, View, cluster, shapes};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Session};
 
 use crate::common::{SPACE, raft, run};
 

@@ -4,10 +4,8 @@ use lightcone_diagram::{
     illustrate, overview, rules, witness,
 };
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario, Session};
 
 use crate::common::{SPACE, raft, run, troubled};
 

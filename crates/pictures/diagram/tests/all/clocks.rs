@@ -1,10 +1,8 @@
 use crate::common::{SPACE, is, layer, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Selected, TimeScale, View, clock_words};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, ClockSpec, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::ClockSpec;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 fn as_it_opens(protocol: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(protocol).expect("a protocol of this name");

@@ -1,11 +1,9 @@
 use crate::common::{is, raft, run, troubled};
 use lightcone_diagram::{Cluster, Frame, Geometry, Selected, Shape, Target, View, cluster};
-use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 const ROOM: (f64, f64) = (1_000.0, 640.0);
 
@@ -123,7 +121,8 @@ fn who_is_down_or_stands_still_is_told_by_more_than_a_colour() {
 #[test]
 fn a_leader_that_was_superseded_is_told_to_be_stale() {
     let entry = lightcone_protocols::find("raft").expect("raft");
-    let example = (entry.info.examples)().into_iter().find(|(title, _)| title.starts_with("A leader cut off"));
+    let example =
+        (entry.info.examples)().into_iter().find(|(title, _)| title.starts_with("A leader cut off"));
     let session = run(example.expect("the example").1);
     assert_eq!(count(&at(&*session, Ns::ms(1_900)), "node-stale"), 0);
     assert_eq!(count(&at(&*session, Ns::ms(3_500)), "node-stale"), 1);

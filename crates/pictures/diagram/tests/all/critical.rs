@@ -2,12 +2,9 @@ use crate::common::{raft, run};
 use lightcone_diagram::critical::{CriticalPath, critical_path, request_of, requests, slowest};
 use lightcone_diagram::overlay::RunPair;
 use lightcone_diagram::slower::slower;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::pauses;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::{Detail, ENTRY, LoggedEvent, Recording, scenario};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario, Session, pauses};
 
 /// Builds a trace on one host from spans given as (name, parent, start µs, end µs).
 fn trace(spans: &[(&str, Option<u32>, u64, u64)]) -> Box<dyn Session> {

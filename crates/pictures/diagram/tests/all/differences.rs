@@ -2,12 +2,10 @@ use crate::common::{self, layer, raft, run};
 use lightcone_diagram::differences::{Difference, Differences, Texts};
 use lightcone_diagram::overlay::RunPair;
 use lightcone_diagram::{Frame, Layout, Space, View};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::Detail;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 const NAMES: [&str; 2] = ["good", "bad"];
 

@@ -2,10 +2,8 @@ use crate::common::{SPACE, count, is, layer, raft, run, scene, texts, troubled};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Selected, Target, TimeScale, View};
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 use lightcone_test_data::sample;
 
 fn message_after(session: &dyn Session, at: Ns) -> MsgId {

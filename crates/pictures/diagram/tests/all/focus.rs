@@ -1,15 +1,13 @@
 use crate::common::{count, is, raft, run, troubled};
-use lightcone_diagram::Ink;
 use lightcone_diagram::focus::{MOST_GROUPS, Marks, find, split_remark};
 use lightcone_diagram::{
-    Flaw, Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Target, Theme, TimeScale, View, flaws,
-    rules, shapes, variables,
+    Flaw, Flow, Focus, Frame, Geometry, Ink, Layout, Scene, Shape, Space, Target, Theme, TimeScale, View,
+    flaws, rules, shapes, variables,
 };
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ns, Session};
 
 const DESK: Space = Space { across_px: 600.0, along_px: 860.0, px_per_s: 2_400.0 };
 const PHONE: Space = Space { across_px: 390.0, along_px: 720.0, px_per_s: 2_400.0 };
@@ -103,7 +101,8 @@ fn a_short_election_in_a_long_run_fills_the_room_in_every_scale_and_flow() {
     let marks = find(&*session, &election()).expect("an election");
     for scale in [TimeScale::True, TimeScale::Warped, TimeScale::Logical] {
         for (flow, space) in [(Flow::LeftToRight, DESK), (Flow::TopToBottom, PHONE)] {
-            let layout = Layout::framed(&*session, &View { scale, flow, ..view(election()) }, space, Ink::NONE);
+            let layout =
+                Layout::framed(&*session, &View { scale, flow, ..view(election()) }, space, Ink::NONE);
             let (from, to) = layout.window().expect("a frame");
             assert!(
                 (to - from + layout.gutter() + layout.tail() - space.along_px).abs() < 1.0,
@@ -128,7 +127,10 @@ fn only_the_focus_is_strong_and_a_broadcast_has_one_label() {
     let session = run(raft(1));
     let asked = focus(&["RequestVote"], (0, 205));
     let marks = find(&*session, &asked).expect("an election");
-    for layout in [Layout::framed(&*session, &view(asked.clone()), DESK, Ink::NONE), Layout::new(&*session, &view(asked.clone()), DESK)] {
+    for layout in [
+        Layout::framed(&*session, &view(asked.clone()), DESK, Ink::NONE),
+        Layout::new(&*session, &view(asked.clone()), DESK),
+    ] {
         let scene = layout.scene(&*session, &at_end(&asked));
         for shape in shapes(&scene).filter(|shape| is(shape, "arrow")) {
             assert_eq!(
@@ -149,8 +151,8 @@ fn heartbeats_in_focus_are_unfolded() {
     let beats = focus(&["AppendEntries"], (690, 800));
     let marks = find(&*session, &beats).expect("heartbeats");
     assert!(marks.messages.iter().all(|&id| session.message(id).expect("it exists").routine));
-    let scene =
-        Layout::framed(&*session, &view(beats), DESK, Ink::NONE).scene(&*session, &Frame::at(Key::end_of(Ns::s(1))));
+    let scene = Layout::framed(&*session, &view(beats), DESK, Ink::NONE)
+        .scene(&*session, &Frame::at(Key::end_of(Ns::s(1))));
     assert_eq!(count(&scene, "arrow in-focus"), marks.messages.len());
 }
 
@@ -187,8 +189,12 @@ fn the_default_shows_a_violation_in_one_sentence_with_its_evidence() {
     let broken = &session.trace().violations()[0];
     let marks = find(&*session, &Focus::default()).expect("marks");
     assert!(broken.evidence.iter().chain([&broken.event]).all(|event| marks.events.contains(event)));
-    let layout =
-        Layout::framed(&*session, &view(Focus { on: vec!["violation".into()], ..Focus::default() }), DESK, Ink::NONE);
+    let layout = Layout::framed(
+        &*session,
+        &view(Focus { on: vec!["violation".into()], ..Focus::default() }),
+        DESK,
+        Ink::NONE,
+    );
     let scene = layout.scene(&*session, &Frame::at(Key::end_of(session.trace().reached())));
     let lines = shapes(&scene).filter_map(|shape| match &shape.geometry {
         Geometry::Text { content, .. } if is(shape, "violation-text") => Some(content.as_str()),
@@ -206,7 +212,8 @@ fn a_hidden_future_does_not_shape_the_words() {
             scenario.push(Ns::ms(196), Action::Crash { node: "A".parse().expect("a node") });
         }
         let session = run(scenario);
-        let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK, Ink::NONE);
+        let layout =
+            Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK, Ink::NONE);
         assert_eq!(flaws(&layout, &*session, &at_end(&asked)), []);
         let scene = layout.scene(&*session, &at_end(&asked));
         let is_word =
@@ -366,13 +373,15 @@ fn a_remark_stands_at_the_first_event_of_its_subject_once_that_has_happened() {
     let asked = focus(&["RequestVote // needs 3 of 5"], (0, 212));
     let (trace, marks) = (session.trace(), find(&*session, &asked).expect("an election"));
     let first = trace.order().iter().find(|id| marks.events.contains(id)).map(|&id| Target::Event(id));
-    let layout = Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK, Ink::NONE);
+    let layout =
+        Layout::framed(&*session, &View { hide_future: true, ..view(asked.clone()) }, DESK, Ink::NONE);
     let scene = layout.scene(&*session, &at_end(&asked));
     assert_eq!(texts(&scene, "remark").join(" "), "needs 3 of 5");
     assert!(shapes(&scene).filter(|shape| is(shape, "remark")).all(|shape| shape.target == first));
     assert!(scene.desc.contains("needs 3 of 5"), "{}", scene.desc);
     assert_eq!(count(&layout.scene(&*session, &Frame::at(Key::START)), "remark"), 0);
-    let phone = Layout::framed(&*session, &View { flow: Flow::TopToBottom, ..view(asked.clone()) }, PHONE, Ink::NONE);
+    let phone =
+        Layout::framed(&*session, &View { flow: Flow::TopToBottom, ..view(asked.clone()) }, PHONE, Ink::NONE);
     assert_eq!(texts(&phone.scene(&*session, &at_end(&asked)), "remark").join(" "), "needs 3 of 5");
 
     let refused = find(&*session, &focus(&["at 5ms // early"], (0, 212))).expect_err("a time is no event");

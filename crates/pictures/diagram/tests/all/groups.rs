@@ -1,12 +1,11 @@
 use crate::common::{SPACE, layer, log, run};
 use lightcone_diagram::groups::groups;
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Shape, TimeScale, View};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Place, Scenario};
-use lightcone_sim::session::Session;
+use lightcone_sim::scenario::Place;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 
 const A: NodeId = NodeId::server(0);
 const B: NodeId = NodeId::server(1);

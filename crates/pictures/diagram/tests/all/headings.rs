@@ -1,13 +1,12 @@
 //! The headings that protocols declare: the stories that they tell, and their truth.
 
 use lightcone_diagram::{Frame, Geometry, Layout, Space, Telling, View, shapes};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::program;
-use lightcone_sim::scenario::{Latency, Scenario};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::program;
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::story::{Part, Story};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 use serde_json::{Value, json};
 
 use crate::common::{SPACE, is, run};

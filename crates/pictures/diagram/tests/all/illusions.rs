@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use lightcone_diagram::audit::{Illusion, illusions};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Space, View};
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 
 use crate::common::{SPACE, is, layer, run, troubled};
 

@@ -1,11 +1,10 @@
 //! Illustrations follow the run, and stay within their room.
 
 use lightcone_diagram::{Focus, Geometry, View, illustrate, shapes};
-use lightcone_sim::illustration::Kind;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::illustration::Kind;
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 
 fn run(protocol: &str, until: Ns, edit: impl Fn(&mut Scenario)) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(protocol).expect("a protocol");

@@ -7,9 +7,7 @@ use lightcone_diagram::{
     shapes,
 };
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 use lightcone_test_data::{is_sample, sample};
 
 use crate::common::Random;

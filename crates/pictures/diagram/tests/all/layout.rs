@@ -9,8 +9,7 @@ use lightcone_diagram::{
     Anchor, Flow, Frame, Geometry, Labels, Layout, Scene, Shape, Space, Target, TimeScale, View,
 };
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 use lightcone_test_data::sample;
 
 const SCALES: [TimeScale; 3] = [TimeScale::True, TimeScale::Warped, TimeScale::Logical];
@@ -298,7 +297,7 @@ fn a_run_can_be_made_to_fit() {
 fn the_light_cone_of_an_edit_glows_from_where_it_begins() {
     let session = run(raft(1));
     let event = session.trace().order()[30];
-    let cone = lightcone_sim::cone::Cone::future(session.trace(), event);
+    let cone = lightcone_sim::causality::cone::Cone::future(session.trace(), event);
     let layout = Layout::new(&*session, &View::default(), SPACE);
     let frame = Frame { glow: Some(cone), ..Frame::at(Key::end_of(Ns::ms(1_500))) };
     let scene = layout.scene(&*session, &frame);

@@ -1,10 +1,10 @@
-use lightcone_diagram::Ink;
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Flow, Focus, Frame, Geometry, Layout, Scene, Space, View, cluster, flaws, shapes};
+use lightcone_diagram::{
+    Flow, Focus, Frame, Geometry, Ink, Layout, Scene, Space, View, cluster, flaws, shapes,
+};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::WorkloadMode;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 use serde_json::json;
 
 use crate::common::{SPACE, count, is, run, scene, texts};
@@ -79,7 +79,8 @@ fn a_call_that_is_tried_again_and_again_still_says_how_long_it_waits() {
     scenario.params.insert("clients".to_owned(), json!({ "timeout": 10_000_000, "attempts": 6 }));
     let view = View { focus: Some(focus("call c1/w3", Some(Ns::ms(90)))), ..View::default() };
     let (session, low) = (run(scenario), Space { across_px: 180.0, ..SPACE });
-    let scene = Layout::framed(&*session, &view, low, Ink::NONE).scene(&*session, &Frame::at(Key::end_of(Ns::ms(90))));
+    let scene = Layout::framed(&*session, &view, low, Ink::NONE)
+        .scene(&*session, &Frame::at(Key::end_of(Ns::ms(90))));
     assert_eq!(count(&scene, "stay-waits"), 6);
     assert!(texts(&scene).iter().any(|words| words.starts_with("waits ")), "{:?}", texts(&scene));
 }

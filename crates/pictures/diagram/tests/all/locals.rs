@@ -1,10 +1,9 @@
 use crate::common::{SPACE, layer, log, raft, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Target, View};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 const A: NodeId = NodeId::server(0);
 

@@ -1,10 +1,7 @@
 use crate::common::{raft, run};
 use lightcone_diagram::{entered, has_logs, logs, longest_log};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 
 const C: NodeId = NodeId::server(2);
 

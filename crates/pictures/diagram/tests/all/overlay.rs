@@ -1,12 +1,10 @@
 use crate::common::*;
 use lightcone_diagram::overlay::{Overlay, RunPair, Side};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Scene, Selected, Shape, Target, TimeScale, View};
-use lightcone_sim::compare::Common;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::trace::compare::Common;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 const SCALES: [TimeScale; 3] = [TimeScale::True, TimeScale::Warped, TimeScale::Logical];
 

@@ -2,11 +2,9 @@ use std::collections::BTreeMap;
 
 use crate::common::{SPACE, raft, run, scene, troubled};
 use lightcone_diagram::{Frame, Geometry, Layer, Layout, Overview, Shape, Space, View, overview, strip, svg};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{NodeId, Ns, Session};
 
 /// Tall enough that a bar's height gives its exact count.
 const ROOMY: Space = Space { across_px: 6_000.0, along_px: 1_100.0, px_per_s: 200.0 };

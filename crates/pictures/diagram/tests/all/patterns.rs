@@ -1,8 +1,7 @@
 use crate::common::log;
 use lightcone_diagram::search::{Index, Motif, Query};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 /// The number of matches, and the number of events in them.
 fn counts(session: &dyn Session, text: &str) -> (usize, usize) {

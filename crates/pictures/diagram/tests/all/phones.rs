@@ -2,8 +2,7 @@ use crate::common::{SPACE, is, layer, raft, run};
 use crate::readers::level;
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Space, View};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 
 #[test]
 fn on_a_phone_no_head_touches_another() {

@@ -5,11 +5,9 @@ use lightcone_diagram::text::width;
 use lightcone_diagram::{
     Anchor, Flow, Frame, Geometry, Layout, Scene, Shape, Space, Target, TimeScale, View,
 };
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, How, Latency, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{How, Latency};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 use lightcone_test_data::sample;
 
 fn example(protocol: &str, title: &str) -> Box<dyn Session> {

@@ -3,8 +3,7 @@ use lightcone_diagram::search::{Index, Query};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Scene, Space, TimeScale, View, shapes};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::{Detail, LoggedEvent, Recording, STEP, reports_error};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 const END: Key = Key::end_of(Ns::s(100));
 

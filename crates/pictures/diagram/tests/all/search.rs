@@ -1,11 +1,10 @@
 use crate::common::{raft, run, troubled};
 use lightcone_diagram::search::{Index, Query};
 use lightcone_diagram::table::SORTS;
-use lightcone_sim::words::sentence;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::words::sentence;
+use lightcone_sim::{Ns, Session};
 
 const END: Key = Key::end_of(Ns::ms(1_500));
 

@@ -3,9 +3,8 @@ use std::collections::BTreeMap;
 use crate::common::{SPACE, layer, run, texts};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Space, View};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 
 fn stream() -> Box<dyn Session> {
     let entry = lightcone_protocols::find("stream").expect("stream");

@@ -2,14 +2,13 @@ use lightcone_diagram::{Frame, Geometry, Layout, Stamps, Target, View};
 use lightcone_sim::causality::logical::LogicalClocks;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use crate::common::{SPACE, run, scene};
 
 fn opened(name: &str) -> Box<dyn Session> {
     let entry = lightcone_protocols::find(name).expect("registered");
-    run(lightcone_sim::scenario::Scenario { until: Ns::ms(1_500), ..(entry.scenario)(None) })
+    run(lightcone_sim::Scenario { until: Ns::ms(1_500), ..(entry.scenario)(None) })
 }
 
 /// The drawn timestamps, as (event id, text).

@@ -2,11 +2,8 @@ use lightcone_diagram::{
     Flow, Focus, Frame, Geometry, Ink, Layout, Scene, Shape, Space, Target, Theme, View, cluster, lane_order,
     shapes, state_names, svg_between, text,
 };
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::common::{SPACE, count, is, layer, raft, run, scene, troubled};
 

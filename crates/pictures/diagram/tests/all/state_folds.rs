@@ -1,13 +1,10 @@
 //! The laws of state pictures that lack room, over random runs and sizes.
 
 use lightcone_diagram::{Flow, Geometry, Layout, Shape, Space, View, state_names};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
+use lightcone_sim::protocol::pictures::Form;
 use lightcone_sim::protocol::{LogItem, Weight};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 use lightcone_test_data::{is_sample, sample};
 use serde_json::json;
 
@@ -224,7 +221,9 @@ fn sweep_every_picture_is_drawn_or_named_and_a_folded_set_keeps_what_differs() {
             continue;
         }
         for tail in tails(&*session, &names, &mut random).iter().step_by(3) {
-            let own = |node| session.simulation().pictures(node, tail.now).into_iter().map(move |picture| (node, picture));
+            let own = |node| {
+                session.simulation().pictures(node, tail.now).into_iter().map(move |picture| (node, picture))
+            };
             let all: Vec<_> = tail.servers().into_iter().flat_map(own).collect();
             for (node, picture) in all.iter().filter(|it| names.contains(&it.1.name)) {
                 let what = format!("{} at {}: {node}, {}", entry.name, tail.now.at, picture.name);

@@ -1,8 +1,8 @@
 //! A story whose columns show the nodes' states.
 
 use lightcone_diagram::{AUTO_STATE, Flow, Frame, Layout, Space, Telling, View, audit};
+use lightcone_sim::Ns;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
 
 use crate::common::{SPACE, count, layer, run};
 

@@ -1,6 +1,6 @@
 use crate::common::{raft, run, scene, troubled};
 use lightcone_diagram::{Flow, Theme, View, svg};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 #[test]
 fn the_file_is_well_formed_and_says_what_it_shows() {
@@ -37,7 +37,7 @@ fn names_and_remarks_that_look_like_markup_stay_text() {
     let node = "A".parse().expect("a node");
     scenario.push(
         Ns::ms(1),
-        lightcone_sim::scenario::Action::Note {
+        lightcone_sim::Action::Note {
             event: lightcone_sim::ids::EventId { node, index: 2 },
             text: evil.to_owned(),
         },

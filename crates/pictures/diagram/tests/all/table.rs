@@ -1,11 +1,9 @@
 use crate::common::{raft, run, troubled};
 use lightcone_diagram::table::{Filter, SORTS, events, sort_of};
-use lightcone_sim::words::{sentence, title};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::words::{sentence, title};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 const END: Key = Key::end_of(Ns::ms(1_500));
 

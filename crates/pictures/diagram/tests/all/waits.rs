@@ -4,10 +4,9 @@ use crate::common::{SPACE, count, is, layer, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Target, TimeScale, View};
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 
 /// Two generals, with B paused when the first message arrives.
 fn generals(resumed: Option<Ns>) -> (Box<dyn Session>, MsgId) {

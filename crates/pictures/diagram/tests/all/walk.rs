@@ -1,8 +1,8 @@
 use crate::common::*;
 use lightcone_diagram::{Direction, Layout, Selected, Target, View};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 const END: Key = Key::end_of(Ns::NEVER);
 

@@ -1,9 +1,7 @@
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::EventKind;
 use lightcone_sim::words::{Names, caption, clock, decision, spoken, title, tooltip};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use crate::common::{raft, run};
 

@@ -2,8 +2,7 @@
 
 use lightcone_protocols::find;
 use lightcone_sim::ids::{EventId, OpId};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use serde_json::{Value, json};
 
 use crate::{assert_near, scenario, series, value};

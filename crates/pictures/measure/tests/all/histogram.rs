@@ -1,7 +1,7 @@
 //! Checks the histogram against a sorted list of the same values.
 
 use lightcone_measure::{Example, Histogram};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 
 use crate::assert_near;
 

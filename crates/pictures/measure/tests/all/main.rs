@@ -10,8 +10,8 @@ mod stretch;
 
 use lightcone_measure::{Chart, Job, Plot, Query, Recorder, Series, changed};
 use lightcone_protocols::{all, find};
+use lightcone_sim::Scenario;
 use lightcone_sim::measured::Measured;
-use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
 
 fn scenario(protocol: &str, changes: &Value) -> Scenario {

@@ -2,7 +2,7 @@
 
 use lightcone_measure::changed;
 use lightcone_protocols::all;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use serde_json::{Value, json};
 
 use crate::{assert_near, plot, scenario, series, value};

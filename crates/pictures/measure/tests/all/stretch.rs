@@ -1,8 +1,8 @@
 use lightcone_measure::{Cause, Stretch};
 use lightcone_protocols::find;
+use lightcone_sim::Ns;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::measured::Measured;
-use lightcone_sim::time::Ns;
 use serde_json::json;
 
 use crate::{scenario, series};

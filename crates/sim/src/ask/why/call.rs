@@ -9,8 +9,9 @@ use std::cmp::Reverse;
 use super::Inquiry;
 use super::count::only_up;
 use super::parts::Stage;
+use crate::NodeId;
 use crate::ask::{Answer, Tone};
-use crate::ids::{EventId, MsgId, NodeId, OpId};
+use crate::ids::{EventId, MsgId, OpId};
 use crate::protocol::Weight;
 use crate::protocol::headline::Role;
 use crate::session::PendingItem;
@@ -371,10 +372,14 @@ impl Inquiry<'_> {
         let client = steps.first()?.node;
         let last = *steps.last().filter(|step| step.node == client)?;
         let own_timer = |item| match item {
-            PendingItem::Timer(id) if id.node == client && self.session.simulation().awaited(id).is_none() => self
-                .session
-                .simulation().timer(id)
-                .filter(|_| self.trace.timer(id).is_some_and(|it| it.event == last.index)),
+            PendingItem::Timer(id)
+                if id.node == client && self.session.simulation().awaited(id).is_none() =>
+            {
+                self.session
+                    .simulation()
+                    .timer(id)
+                    .filter(|_| self.trace.timer(id).is_some_and(|it| it.event == last.index))
+            }
             _ => None,
         };
 

@@ -7,7 +7,7 @@
 use super::Inquiry;
 use super::step::MAX_EVENTS;
 use crate::ask::{Answer, Tone};
-use crate::ids::{EventId, NodeId, TimerId};
+use crate::ids::{EventId, TimerId};
 use crate::order::Key;
 use crate::skew::{Skew, reading, reading_before, timestamp};
 use crate::story::clocks::Blame;
@@ -15,7 +15,7 @@ use crate::story::exchange::causes;
 use crate::story::{Episode, Kind, input};
 use crate::trace::{Cause, EventKind};
 use crate::why::{self, Silence};
-use crate::words;
+use crate::{NodeId, words};
 
 /// The number of latest events to search for a node's reading of its clock, and of latest episodes to search for its
 /// timer. Each one needs a replay.
@@ -137,8 +137,8 @@ impl Inquiry<'_> {
         let steps = (1..=count).rev().take(MAX_LOOKBACK).map(|index| EventId { node, index });
         let is_wrong =
             |&id: &EventId| self.key(id).and_then(|at| Skew::before(self.trace, node, at)).is_some();
-        let readings =
-            steps.filter(|&id| (id == effect || self.concludes(id)) && self.session.simulation().reads_clock(id));
+        let readings = steps
+            .filter(|&id| (id == effect || self.concludes(id)) && self.session.simulation().reads_clock(id));
         let step = readings.filter(is_wrong).min_by_key(|&id| input(self.trace, id).is_none())?;
 
         let at = self.key(step)?;

@@ -15,13 +15,11 @@ mod parts;
 mod step;
 
 use super::{Answer, LaneAnswer, Subject, Tone};
-use crate::ids::{EventId, MsgId, NodeId};
+use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::session::Session;
-use crate::sorted;
 use crate::story::{Episode, Kind, Story};
 use crate::trace::{EventKind, Trace};
-use crate::words;
+use crate::{NodeId, Session, sorted, words};
 
 /// The length in characters beyond which `Answer::add_sentence` drops optional sentences. Text that is appended
 /// directly may exceed it.

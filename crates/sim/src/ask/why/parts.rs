@@ -3,15 +3,14 @@
 
 use super::{Inquiry, LANE_CHARS};
 use crate::ask::{Answer, Tone};
-use crate::ids::{EventId, MsgId, NodeId};
+use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::scenario::Action;
 use crate::session::Condition;
 use crate::sorted::{self, Set};
 use crate::story::exchange::{Exchange, Leg, receiver, sent_in, sent_since};
 use crate::story::round::objection;
 use crate::trace::FateKind;
-use crate::words;
+use crate::{Action, NodeId, words};
 
 /// The most nodes that a sentence lists by name. Beyond that, it gives only their number.
 const MAX_NAMED: usize = 3;

@@ -6,14 +6,13 @@
 use super::Inquiry;
 use super::parts::Stage;
 use crate::ask::{Answer, Tone};
-use crate::fact::Phrase;
 use crate::ids::{EventId, MsgId, TimerId};
+use crate::protocol::fact::Phrase;
 use crate::protocol::headline::Role;
-use crate::rules;
 use crate::story::exchange::{Exchange, Leg, sent_in, step_end, step_start};
 use crate::story::{Episode, Heading, Kind, headlines_at, input};
 use crate::trace::{Cause, FateKind};
-use crate::{why, words};
+use crate::{rules, why, words};
 
 /// The most events of an episode, or of a monitor's evidence, that an answer examines. Each one needs a replay.
 pub(super) const MAX_EVENTS: usize = 16;
@@ -276,9 +275,10 @@ impl Inquiry<'_> {
         }
 
         let timer = || match self.trace.event(start)?.cause {
-            Cause::Timer(seq) => {
-                Some(format!("its timer “{}” fired", self.session.simulation().timer(TimerId { node: step.node, seq })?))
-            }
+            Cause::Timer(seq) => Some(format!(
+                "its timer “{}” fired",
+                self.session.simulation().timer(TimerId { node: step.node, seq })?
+            )),
             _ => None,
         };
         if let Some(text) = timer().or_else(|| self.deed(step)) {

@@ -9,7 +9,7 @@ use std::fmt;
 
 use super::Relation;
 use super::version::{Dot, VersionVector};
-use crate::ids::NodeId;
+use crate::NodeId;
 use crate::sorted::Map;
 
 /// The dotted version vector of one write.

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::Relation;
-use crate::ids::NodeId;
+use crate::NodeId;
 use crate::sorted::Map;
 
 /// Identifies an event by its actor and that actor's counter, which starts at 1.

@@ -12,19 +12,18 @@ use super::adapter::Factory;
 use super::machine::Machine;
 use super::queue::Queue;
 use crate::chance::Chance;
-use crate::ids::{NodeId, Nodes, OpSource};
+use crate::ids::OpSource;
 use crate::measured::Watch;
 use crate::network::Links;
-use crate::numbers::Served;
 use crate::order::{Key, TIMER};
-use crate::plan::Plan;
 use crate::protocol::any::Text;
+use crate::protocol::numbers::Served;
 use crate::runaway::Guard;
-use crate::scenario::Scenario;
+use crate::scenario::plan::Plan;
 use crate::session::Progress;
 use crate::sorted::Map;
-use crate::time::Ns;
 use crate::validate::BadScenario;
+use crate::{NodeId, Nodes, Ns, Scenario};
 
 /// A key, and for a message the slot of its payload.
 type Queued = (Key, u32);

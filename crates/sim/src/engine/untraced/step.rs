@@ -6,15 +6,15 @@ use super::{Queued, Untraced};
 use crate::engine::adapter::AnyEvent;
 use crate::engine::memory::Handler;
 use crate::engine::message_id;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
+use crate::ids::{EntryId, EventId, MsgId, OpId, OpSource, TimerId};
 use crate::measured::{OpOrigin, Watch};
+use crate::network::rewrite::{Lie, Rewrites};
 use crate::network::{Decider, SendResult, Sending};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
 use crate::protocol::Effect;
 use crate::protocol::any::Text;
-use crate::rewrite::{Lie, Rewrites};
-use crate::time::Ns;
 use crate::trace::{EventKind, FateKind, MessageRecord, NEVER};
+use crate::{NodeId, Ns};
 
 enum Input {
     Boot,
@@ -176,8 +176,9 @@ impl Untraced {
             }
             OpSource::Workload(number) => {
                 let place = workload.which(self.chance, id.client, number)?;
-                let filled =
-                    || crate::workload::fill(&workload.ops[place].op, self.chance, id.client, number);
+                let filled = || {
+                    crate::scenario::workload::fill(&workload.ops[place].op, self.chance, id.client, number)
+                };
                 let op = self.constant_ops[place].clone().or_else(|| parse(&filled()).ok())?;
                 Some((op, None, OpOrigin::Workload(place)))
             }

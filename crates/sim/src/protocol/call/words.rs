@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use super::{Access, Answer, CallStatus, Request, TxnStep, TypedCall};
-use crate::scenario::{Action, Scenario};
+use crate::{Action, Scenario};
 
 /// The verbs whose answer can be a value that a client has chosen.
 const READ_VERBS: [&str; 6] = ["get", "read", "propose", "echo", "pop", "dequeue"];

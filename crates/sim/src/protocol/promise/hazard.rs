@@ -3,11 +3,10 @@
 use std::fmt;
 
 use super::Promises;
-use crate::faults::RandomFaultKind;
-use crate::ids::NodeId;
-use crate::scenario::{Action, How, Latency, Network, Scenario, Timing, postpone};
+use crate::scenario::faults::RandomFaultKind;
+use crate::scenario::{How, Latency, Network, Timing, postpone};
 use crate::sorted::Set;
-use crate::time::Ns;
+use crate::{Action, NodeId, Ns, Scenario};
 
 /// The drift of an ordinary quartz clock, which every protocol here allows for.
 const ORDINARY_DRIFT_PPM: i64 = 200;

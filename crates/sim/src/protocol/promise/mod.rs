@@ -6,8 +6,7 @@ mod hazard;
 use std::fmt;
 
 pub use self::hazard::{Hazard, Hazards};
-use crate::ids::NodeId;
-use crate::time::Ns;
+use crate::{NodeId, Ns};
 
 /// A property that a run can be checked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,7 +56,7 @@ pub struct Promise {
 #[non_exhaustive]
 pub struct Promises {
     pub list: Vec<Promise>,
-    /// The operations that produced the [given state](crate::given). Consistency checks add them to the history as
+    /// The operations that produced the [given state](crate::protocol::given). Consistency checks add them to the history as
     /// unanswered calls, since clients would otherwise read values that nobody wrote.
     pub earlier_calls: Vec<String>,
     /// The number of faulty servers tolerated; more count as [`Hazard::ManyCrashes`] or [`Hazard::ManyLiars`]. `None`:

@@ -3,10 +3,10 @@
 use serde_json::{Value, json};
 
 use super::{Byzantine, Kind, Offer, Target, Words, ending};
-use crate::ids::NodeId;
-use crate::plan::Plan;
-use crate::rewrite::ByzantineSpan;
-use crate::scenario::{Action, Entry, How};
+use crate::{NodeId, Action};
+use crate::scenario::plan::Plan;
+use crate::network::rewrite::ByzantineSpan;
+use crate::scenario::{Entry, How};
 use crate::trace::NEVER;
 use crate::validate::{BadScenario, bad};
 

@@ -4,9 +4,9 @@ use serde_json::{Value, json};
 
 use super::{Clock, Kind, Target, Words};
 use crate::clock::Change;
-use crate::plan::Plan;
+use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
-use crate::time::Ns;
+use crate::Ns;
 use crate::trace::EventKind;
 use crate::validate::{BadScenario, bad};
 

@@ -1,7 +1,7 @@
 //! Crashes and recovery.
 
 use super::{Amnesia, Crash, CrashInside, Kind, Recover, Target, Words};
-use crate::plan::Plan;
+use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
 use crate::trace::EventKind;
 

@@ -1,7 +1,7 @@
 //! The end of a scenario's random faults.
 
 use super::{EndFaults, Kind, Target, Words};
-use crate::plan::Plan;
+use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
 
 declare! {

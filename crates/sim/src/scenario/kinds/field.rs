@@ -4,13 +4,13 @@ use std::fmt;
 
 use serde_json::{Value, json};
 
-use crate::entry::{Fields, Read, shown};
-use crate::ids::{EventId, MsgId, NodeId, TimerId, excerpt};
+use crate::ids::{EventId, MsgId, TimerId, excerpt};
+use crate::scenario::entry::{Fields, Read, shown};
 use crate::scenario::written::latency;
 use crate::scenario::{How, Latency};
 use crate::sorted::Set;
-use crate::time::Ns;
 use crate::validate::{BadScenario, MAX_OFFSET, MAX_TEXT, MAX_UNTIL, bad, check_latency, within};
+use crate::{NodeId, Ns};
 
 /// A limit of a field, beyond those of its type.
 #[derive(Clone, Copy, PartialEq, Eq)]

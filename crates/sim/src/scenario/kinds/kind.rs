@@ -4,11 +4,11 @@
 
 use serde_json::{Value, json};
 
-use crate::ids::{EventId, MsgId, NodeId, TimerId};
-use crate::plan::Plan;
-use crate::scenario::{Action, Entry};
-use crate::time::Ns;
+use crate::ids::{EventId, MsgId, TimerId};
+use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 use crate::validate::BadScenario;
+use crate::{Action, NodeId, Ns};
 
 /// The behaviour of one kind of script entry.
 #[diagnostic::on_unimplemented(message = "the module that declares `{Self}` must implement `Kind` for it")]

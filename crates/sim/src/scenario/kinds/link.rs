@@ -1,8 +1,8 @@
 //! Link cuts, partitions and healing.
 
 use super::{Cut, Heal, Kind, Partition, Target, Words, ending};
-use crate::ids::NodeId;
-use crate::plan::Plan;
+use crate::NodeId;
+use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
 
 declare! {

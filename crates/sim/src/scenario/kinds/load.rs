@@ -1,10 +1,10 @@
 //! Changes of the workload's pace: steps, ramps and bursts.
 
 use super::{Kind, Load, Target, Words, ending};
-use crate::plan::Plan;
+use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
-use crate::time::Ns;
-use crate::workload::Change;
+use crate::Ns;
+use crate::scenario::workload::Change;
 
 declare! {
     /// The workload calls more often or less often. In a closed loop, the pause between two calls changes.

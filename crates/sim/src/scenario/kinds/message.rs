@@ -1,7 +1,7 @@
 //! Interventions on a single message in flight.
 
 use super::{Deliver, Drop, Duplicate, Hold, Kind, Release, Rewrite, Target, Words};
-use crate::plan::{Plan, TouchKind};
+use crate::scenario::plan::{Plan, TouchKind};
 use crate::scenario::Entry;
 
 declare! {

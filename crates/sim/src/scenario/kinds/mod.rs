@@ -14,11 +14,11 @@ use self::field::{Field, Limit, Site};
 use self::kind::{Kind, ending};
 pub use self::kind::{Offer, Target, Words};
 use crate::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
-use crate::entry::{Fields, Read};
-use crate::ids::{EventId, MsgId, NodeId, TimerId, excerpt};
+use crate::ids::{EventId, MsgId, TimerId, excerpt};
+use crate::scenario::entry::{Fields, Read};
 use crate::scenario::{How, Latency};
-use crate::time::Ns;
 use crate::validate::BadScenario;
+use crate::{NodeId, Ns};
 
 // The variants of `Action` have this order. Add a new module at the end.
 kinds! {

@@ -1,7 +1,7 @@
 //! Scripted client operations.
 
 use super::{Kind, Op, Target, Words};
-use crate::plan::{Plan, ScriptedOp};
+use crate::scenario::plan::{Plan, ScriptedOp};
 use crate::scenario::Entry;
 
 declare! {

@@ -2,7 +2,7 @@
 
 use super::{Kind, Pause, Resume, Target, Words};
 use crate::clock::Change;
-use crate::plan::Plan;
+use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
 use crate::trace::EventKind;
 

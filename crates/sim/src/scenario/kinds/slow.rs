@@ -1,10 +1,9 @@
 //! Slow nodes: each step takes time, and incoming events wait.
 
 use super::{Kind, Offer, Slow, Target, Words};
-use crate::ids::NodeId;
-use crate::plan::Plan;
-use crate::scenario::{Action, Entry};
-use crate::time::Ns;
+use crate::{NodeId, Action, Ns};
+use crate::scenario::plan::Plan;
+use crate::scenario::Entry;
 use crate::trace::EventKind;
 
 declare! {

@@ -2,10 +2,9 @@
 //! and the rest of the step.
 
 use super::{Kind, Offer, SlowDisk, Target, Words};
-use crate::ids::NodeId;
-use crate::plan::Plan;
-use crate::scenario::{Action, Entry, Latency};
-use crate::time::Ns;
+use crate::{NodeId, Action, Ns};
+use crate::scenario::plan::Plan;
+use crate::scenario::{Entry, Latency};
 use crate::trace::EventKind;
 
 declare! {

@@ -1,7 +1,7 @@
 //! Interventions on a single timer.
 
 use super::{Fire, Kind, Suppress, Target, Words};
-use crate::plan::{Plan, TouchKind};
+use crate::scenario::plan::{Plan, TouchKind};
 use crate::scenario::Entry;
 
 declare! {

@@ -1,7 +1,7 @@
 //! Entries for inspecting a run: holding all messages and timers, and attaching notes to events.
 
 use super::{HoldAll, Kind, Note, Target, Words};
-use crate::plan::Plan;
+use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
 
 declare! {

@@ -3,9 +3,8 @@
 
 use std::rc::Rc;
 
-use lightcone_exercises::Topic;
 use lightcone_exercises::question::{Question, cases};
-use lightcone_labs::StepBeat;
+use lightcone_labs::{StepBeat, Topic};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::base::parts::retry::Retry;

@@ -9,7 +9,7 @@ mod single;
 mod topics;
 mod verdict;
 
-use lightcone_exercises::Practice;
+use lightcone_labs::Practice;
 use lightcone_web::base::site::Area;
 use lightcone_web::routes::bar::site_bar;
 use yew::prelude::*;

@@ -1,8 +1,7 @@
 //! A *round* is a fixed series of questions from several topics, which ends with a score.
 
 use gloo::utils::window;
-use lightcone_exercises::Practice;
-use lightcone_labs::{Summary, labs_practising, main_lab};
+use lightcone_labs::{Practice, Summary, labs_practising, main_lab};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::state::storage::use_storage;

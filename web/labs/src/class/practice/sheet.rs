@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_exercises::question::{Part, Question, Row};
 use lightcone_diagram::palette::hue;
+use lightcone_exercises::question::{Part, Question, Row};
 use lightcone_formats::link::Document;
 use lightcone_sim::protocol::LogItem;
 use lightcone_web::base::dom;

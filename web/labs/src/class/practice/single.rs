@@ -2,8 +2,9 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::window;
-use lightcone_exercises::{Exercise, Practice, Topic};
 use lightcone_diagram::escape_markup;
+use lightcone_exercises::Exercise;
+use lightcone_labs::{Practice, Topic};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::{Sign, icon};
 use wasm_bindgen::JsCast;

@@ -1,7 +1,6 @@
 //! Lists the topics by chapter, with the reader's mastery, and lets the reader choose those of a round.
 
-use lightcone_exercises::Practice;
-use lightcone_labs::CHAPTERS;
+use lightcone_labs::{CHAPTERS, Practice};
 use lightcone_web::base::icons::{Sign, icon};
 use lightcone_web::state::storage::{Store, use_storage};
 use yew::prelude::*;

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use lightcone_diagram::Theme;
 use lightcone_formats::slides::{SIZE, Slide};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use yew::prelude::*;
 
 use crate::base::hooks::measure::use_size;

@@ -1,6 +1,6 @@
 //! Short labels for operations, used on bars and in sentences.
 
-use lightcone_check::{History, Operation, OpStatus};
+use lightcone_check::{History, OpStatus, Operation};
 use serde_json::Value;
 
 /// The call and its result: `read x → 5`, `cas x 1 2`, `r x 1, append y 2`.

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::utils::document;
 use lightcone_check::{Model, Point, Relation, Verdict};
-use lightcone_diagram::witness::{Precedence, CSS, Effect, Extent, Surface, Ring, Witness, reach, witness};
+use lightcone_diagram::witness::{CSS, Effect, Extent, Precedence, Ring, Surface, Witness, reach, witness};
 use lightcone_diagram::{Flow, Layer as LayerData, LayerKind, Shape};
 use lightcone_sim::ids::OpId;
 use lightcone_sim::order::Key;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lightcone_check::availability::service::{answered, apdex, calls, harvest};
 use lightcone_check::availability::{Availability, Level, Tallies, Tally};
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use yew::prelude::*;
 
 use crate::base::parts::pick_list::PickList;

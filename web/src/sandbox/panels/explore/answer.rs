@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::time::Ns;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -4,9 +4,8 @@ use std::rc::Rc;
 
 use lightcone_explore::{Limits, supports};
 use lightcone_protocols::exploration::{ask_election, election_question, refusers};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{NodeId, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

@@ -2,10 +2,10 @@
 
 use lightcone_explore::Network;
 use lightcone_protocols::exploration::{Capabilities, few};
-use lightcone_sim::explored::LINEARIZABLE;
-use lightcone_sim::given::Given;
+use lightcone_sim::Scenario;
+use lightcone_sim::exploration::explored::LINEARIZABLE;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::given::Given;
 use yew::prelude::*;
 
 use crate::base::dom;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use lightcone_explore::{Progress, Report};
 use lightcone_protocols::exploration::{Query, RunQuestion};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

@@ -10,8 +10,8 @@ mod written;
 
 use std::rc::Rc;
 
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
 use crate::base::lazy;

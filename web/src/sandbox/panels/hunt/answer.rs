@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use lightcone_hunt::{Line, Tally};
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
 use lightcone_sim::rules::VARIANT;
-use lightcone_sim::scenario::Scenario;
 use web_sys::Element;
 use yew::prelude::*;
 

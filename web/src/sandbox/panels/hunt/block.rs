@@ -6,8 +6,7 @@ use lightcone_exercises::program::{Cause, find_cause, find_evidence};
 use lightcone_formats::evidence::Evidence;
 use lightcone_hunt::{Block, Finding, FixedParts, Hunt, Line, Shrinker, Tally, count_faults, story, system};
 use lightcone_protocols::chunk;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use serde::{Deserialize, Serialize};
 
 use super::search::{Stage, Status};

@@ -7,8 +7,8 @@ pub(crate) mod search;
 
 use std::rc::Rc;
 
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
 pub use self::block::HUNT_PIECE;

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lightcone_hunt::{FixedParts, Hunt};
+use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Hazards;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::promise::Hazards;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

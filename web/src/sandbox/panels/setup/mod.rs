@@ -10,7 +10,7 @@ mod workload;
 
 use std::rc::Rc;
 
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use yew::prelude::*;
 
 use crate::base::hooks::reveal::use_reveal_panel;

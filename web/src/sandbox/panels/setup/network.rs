@@ -2,10 +2,9 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::decimal;
-use lightcone_sim::faults::{Fault, RandomFaultKind};
-use lightcone_sim::scenario::{Latency, Reorder, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::faults::{Fault, RandomFaultKind};
+use lightcone_sim::scenario::{Latency, Reorder, Timing};
+use lightcone_sim::{Ns, Scenario, decimal};
 use yew::prelude::*;
 
 use crate::sandbox::panels::setup::picture::picture;
@@ -256,8 +255,18 @@ pub fn mishaps(form: &Form<'_>) -> Html {
 
 pub fn faults(form: &Form<'_>) -> Html {
     const KINDS: [(RandomFaultKind, &str, &str, &str); 8] = [
-        (RandomFaultKind::Crash, "a crash every", "a crash lasts up to", "at one server; it starts again from its disk"),
-        (RandomFaultKind::Amnesia, "amnesia every", "amnesia lasts up to", "at one server: a crash that loses the disk"),
+        (
+            RandomFaultKind::Crash,
+            "a crash every",
+            "a crash lasts up to",
+            "at one server; it starts again from its disk",
+        ),
+        (
+            RandomFaultKind::Amnesia,
+            "amnesia every",
+            "amnesia lasts up to",
+            "at one server: a crash that loses the disk",
+        ),
         (RandomFaultKind::Pause, "a pause every", "a pause lasts up to", "at one server"),
         (
             RandomFaultKind::Suspend,
@@ -271,8 +280,18 @@ pub fn faults(form: &Form<'_>) -> Html {
             "steps are slow for up to",
             "at one server: incoming messages wait meanwhile",
         ),
-        (RandomFaultKind::Cut, "a cut every", "a cut lasts up to", "on one direction of one link between servers"),
-        (RandomFaultKind::Clock, "a clock set every", "a clock is set by up to", "at one server, ahead or behind"),
+        (
+            RandomFaultKind::Cut,
+            "a cut every",
+            "a cut lasts up to",
+            "on one direction of one link between servers",
+        ),
+        (
+            RandomFaultKind::Clock,
+            "a clock set every",
+            "a clock is set by up to",
+            "at one server, ahead or behind",
+        ),
         (
             RandomFaultKind::Byzantine,
             "lies every",

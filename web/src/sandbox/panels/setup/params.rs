@@ -2,12 +2,10 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::layer::Meaning;
-use lightcone_sim::program::{USUAL, VALUES};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::stretch::{self, STRETCH};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::layer::Meaning;
+use lightcone_sim::protocol::program::{USUAL, VALUES};
+use lightcone_sim::protocol::stretch::{self, STRETCH};
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use serde_json::{Map, Value};
 use yew::prelude::*;
 

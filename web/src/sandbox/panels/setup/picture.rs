@@ -3,9 +3,8 @@
 use std::fmt::Write as _;
 
 use lightcone_sim::chance::Chance;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Latency, Scenario, Timing};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, Timing};
+use lightcone_sim::{NodeId, Ns, Scenario};
 use yew::prelude::*;
 
 use crate::state::words;

@@ -2,8 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::decimal;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{Scenario, decimal};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! Transport settings: datagrams, or connections and their options.
 
 use lightcone_protocols::chunk;
-use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::TRANSPORT;
 use lightcone_sim::validate::is_common_param;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

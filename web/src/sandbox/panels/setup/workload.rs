@@ -1,8 +1,7 @@
 //! The workload: when clients call, what, and with which keys.
 
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Scenario, WeightedOp, Workload, WorkloadMode};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{WeightedOp, Workload, WorkloadMode};
+use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 use yew::prelude::*;
 
 use crate::sandbox::panels::setup::row::{Form, no_number};

@@ -2,10 +2,9 @@
 
 use lightcone_formats::link::quiet;
 use lightcone_protocols::exploration::PREPARED_STATES;
-use lightcone_sim::given::Given;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use crate::state::run::{Run, is_same_run};
 

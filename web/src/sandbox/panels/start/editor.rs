@@ -6,8 +6,7 @@ use std::rc::Rc;
 use lightcone_exercises::question::{Part, judgements};
 use lightcone_protocols::exploration::{PREPARED_STATES, PreparedState};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use yew::prelude::*;
 
 use crate::base::icons::Sign;

@@ -7,7 +7,7 @@ mod table;
 
 use std::rc::Rc;
 
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use yew::prelude::*;
 
 use crate::base::lazy;

@@ -1,7 +1,7 @@
 //! Keeps one draft for each protocol in the tab's storage, until a run starts from it.
 
-use lightcone_sim::given::Given;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
+use lightcone_sim::protocol::given::Given;
 use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 

@@ -1,10 +1,9 @@
 //! The servers' state as pictures that can be typed into. Colours, logs and omitted values come from the run at time 0.
 
-use lightcone_sim::given::place;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::LogItem;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::given::place;
+use lightcone_sim::{NodeId, Ns};
 use yew::prelude::*;
 
 use crate::base::dom;

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use lightcone_protocols::javascript::{Warning, syntax_error, warnings};
-use lightcone_sim::program::RULES;
+use lightcone_sim::protocol::program::RULES;
 use yew::prelude::*;
 
 use self::plain::Plain;

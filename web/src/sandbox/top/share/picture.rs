@@ -16,8 +16,7 @@ use lightcone_formats::zip::Archive;
 use lightcone_raster::film::Film;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use serde_json::{Map, Value};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::future_to_promise;
@@ -126,7 +125,13 @@ impl Choice {
     }
 
     /// Lays out the run as `lightcone draw` does.
-    fn lay(&self, run: &Run, view: &Map<String, Value>, quiz: bool, now: Key) -> Option<(Screen, Rc<PictureLayout>)> {
+    fn lay(
+        &self,
+        run: &Run,
+        view: &Map<String, Value>,
+        quiz: bool,
+        now: Key,
+    ) -> Option<(Screen, Rc<PictureLayout>)> {
         let mut screen = Screen::of(view, quiz).ok()?;
         let is_story = screen.shows_story && matches!(self.shown, Shown::Moment | Shown::End);
         let drawing = &mut screen.picture;

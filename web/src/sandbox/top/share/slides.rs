@@ -14,8 +14,8 @@ use lightcone_formats::slides::{Deck, Slide};
 use lightcone_labs::Lab;
 use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_lectures::{Item, Lecture};
+use lightcone_sim::ProtocolEntry;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 

@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Budgets, Limits, Network, ROLE, Shown, Strategy, Watched, supports};
-use lightcone_protocols::exploration::{Capabilities, Query, RunQuestion, ask, ask_synchronous, assumes_synchrony, few};
-use lightcone_sim::given::Given;
+use lightcone_protocols::exploration::{
+    Capabilities, Query, RunQuestion, ask, ask_synchronous, assumes_synchrony, few,
+};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::{Scenario, Session};
 
 /// The distinct (field, value) pairs in the servers' states at the playhead.
 pub type Situation = Vec<(String, String)>;

@@ -2,9 +2,8 @@
 
 use lightcone_explore::{ASKED_FOR, Counterexample, Growth, Progress, Report};
 use lightcone_protocols::exploration::{Query, RunQuestion};
-use lightcone_sim::given::Given;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::given::Given;
+use lightcone_sim::{Ns, Scenario};
 
 use crate::words::{self, grouped};
 

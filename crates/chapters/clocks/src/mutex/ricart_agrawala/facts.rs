@@ -1,9 +1,9 @@
 //! The facts of Ricart and Agrawala's algorithm, each with its lines of the card, its sentence and its heading.
 
 use lightcone_building_blocks::words::{TextOr, servers};
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 
 use crate::mutex::Mutex;
 use crate::mutex::messages::Request;

@@ -16,9 +16,9 @@ mod facts;
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::{JoinOr, TextOr};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture};
-use lightcone_sim::protocol::{Ctx, MsgView, View};
+use lightcone_sim::protocol::pictures::{Item, Picture};
+use lightcone_sim::protocol::{MsgView, View};
+use lightcone_sim::{Ctx, NodeId};
 
 use self::facts::ProcessFact as Fact;
 use super::algorithm::Algorithm;

@@ -1,10 +1,9 @@
 //! The facts of the textbook's election, each with its lines of the card, its sentence and its heading.
 
 use lightcone_building_blocks::words::servers;
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
+use lightcone_sim::{NodeId, Ns};
 
 use crate::bully::Bully;
 

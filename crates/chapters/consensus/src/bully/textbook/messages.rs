@@ -1,7 +1,7 @@
 //! The textbook's messages. The released [`Msg`] cannot take further variants, so each travels as its counterpart in
 //! Garcia-Molina's paper.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::MsgView;
 
 use crate::bully::describe::view;

@@ -24,10 +24,10 @@ mod messages;
 
 use lightcone_building_blocks::hunted;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazard, Hazards};
-use lightcone_sim::protocol::{Ctx, Event, MsgView, View};
+use lightcone_sim::protocol::promise::{Hazard, Hazards};
+use lightcone_sim::protocol::{MsgView, View};
+use lightcone_sim::{Ctx, Event, NodeId};
 
 use self::facts::{Cause, ServerFact as Fact};
 use self::messages::Message;
@@ -90,7 +90,7 @@ impl Algorithm for Textbook {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Bully>>> {
-        let mut monitors = lightcone_sim::explored::monitors::<Bully>();
+        let mut monitors = lightcone_sim::exploration::explored::monitors::<Bully>();
         monitors.retain(|monitor| monitor.name() == ONE_COORDINATOR);
         monitors
     }

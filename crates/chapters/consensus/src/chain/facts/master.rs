@@ -1,10 +1,9 @@
 //! The master's facts.
 
 use lightcone_building_blocks::register::Op;
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
 use lightcone_sim::protocol::{Rank, call_words};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use crate::chain::{Chain, describe};
 

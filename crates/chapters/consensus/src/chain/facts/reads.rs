@@ -1,9 +1,9 @@
 //! A server's facts about reads.
 
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
+use lightcone_sim::{NodeId, Ns};
 
 use crate::chain::{Chain, Update};
 

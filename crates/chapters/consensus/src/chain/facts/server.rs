@@ -2,10 +2,9 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
+use lightcone_sim::{NodeId, Ns};
 
 use crate::chain::{Chain, Config, Update, describe};
 

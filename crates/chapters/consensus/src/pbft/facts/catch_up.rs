@@ -3,9 +3,9 @@
 use itertools::Itertools;
 use lightcone_building_blocks::digest::Digest;
 use lightcone_building_blocks::replicated::{Command, Index};
-use lightcone_sim::fact::{Count, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Phrase, Teller};
 
 use super::ReplicaFact;
 use crate::named;

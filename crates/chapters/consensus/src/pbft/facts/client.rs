@@ -1,9 +1,9 @@
 //! The client's facts (§4.1).
 
 use lightcone_building_blocks::replicated::{ApplyResult, Ret, Serial};
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
 
 use crate::pbft::{Pbft, Variant};
 

@@ -9,7 +9,7 @@ mod order;
 mod view_change;
 mod vote;
 
-use lightcone_sim::fact::{Fact, Phrase, Teller};
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
 
 use super::replica::Step;
 use super::{Pbft, Replica, Stable, WINDOW};

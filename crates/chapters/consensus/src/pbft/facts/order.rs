@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use lightcone_building_blocks::replicated::{Index, Request};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::fact::{Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Phrase, Teller};
 
 use super::{ReplicaFact, window};
 use crate::named;

@@ -1,9 +1,9 @@
 //! The facts of a view change and of its timer (§4.4).
 
 use itertools::Itertools;
-use lightcone_sim::fact::{Count, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Phrase, Teller};
 
 use super::{ReplicaFact, with_count};
 use crate::named;

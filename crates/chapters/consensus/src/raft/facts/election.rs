@@ -4,9 +4,9 @@ use itertools::Itertools;
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::replicated::Index;
 use lightcone_building_blocks::words::{self, TextOr};
-use lightcone_sim::fact::{Fact, Phrase};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase};
 use lightcone_sim::sorted::Set;
 
 use super::{Teller, count, deletes, halves, share};

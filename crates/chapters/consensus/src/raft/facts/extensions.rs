@@ -1,9 +1,9 @@
 //! The facts of snapshots, and of the extensions from Ongaro's dissertation. The card leaves their rules out.
 
 use lightcone_building_blocks::replicated::{Config, Index, Term};
-use lightcone_sim::fact::{Fact, Phrase};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase};
 use lightcone_sim::sorted::Set;
 
 use super::{Teller, count, share, steps_down};

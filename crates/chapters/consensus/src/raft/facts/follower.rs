@@ -2,9 +2,9 @@
 
 use lightcone_building_blocks::replicated::{Command, Entry, Index, Term, command_text};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::fact::{Fact, Phrase};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase};
 
 use super::{Teller, commands, commands_between, deletes};
 use crate::raft::Raft;

@@ -1,9 +1,9 @@
 //! The facts of a leader that replicates and commits.
 
 use lightcone_building_blocks::replicated::{Command, Index};
-use lightcone_sim::fact::{Fact, Phrase};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase};
 
 use super::{Teller, commands_between, count, share};
 use crate::named;

@@ -11,9 +11,9 @@ mod server;
 use itertools::Itertools;
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::replicated::{Command, Config, Entry, Index, Log};
-use lightcone_sim::fact::{self, Count, Phrase};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{self, Count, Phrase};
 
 pub(super) use self::election::{ElectionFact, Objection};
 pub(super) use self::extensions::{Delay, ExtensionFact};

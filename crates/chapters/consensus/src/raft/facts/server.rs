@@ -1,9 +1,9 @@
 //! The facts of a server in any role: boots, terms, requests and their execution.
 
 use lightcone_building_blocks::replicated::{ApplyResult, Index, Request, Term};
-use lightcone_sim::fact::{Fact, Phrase};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase};
 
 use super::{Teller, steps_down};
 use crate::raft::Raft;

@@ -1,7 +1,8 @@
 //! **Election Safety**: at most one leader can be elected in a given term (§5.2).
 
 use lightcone_building_blocks::replicated::Term;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 

@@ -1,7 +1,7 @@
 //! Checks that a retried request is not executed again (§8).
 
 use lightcone_building_blocks::replicated::Serial;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Set;
 

@@ -17,9 +17,9 @@ mod split_vote;
 mod stale_read;
 mod state_machine_safety;
 
-use lightcone_sim::given::Flaw;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::monitor::{Monitor, Seen};
+use lightcone_sim::protocol::given::Flaw;
 
 use super::Raft;
 use super::state::{Role, Server, State};

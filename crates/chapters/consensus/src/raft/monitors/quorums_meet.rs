@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use lightcone_building_blocks::quorum::Vote;
 use lightcone_building_blocks::replicated::{Index, Members, Term};
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Set;
 

@@ -3,11 +3,11 @@
 use itertools::Itertools;
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::replicated::Term;
-use lightcone_sim::fact::Phrase;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Report, Seen};
+use lightcone_sim::protocol::fact::Phrase;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns};
 
 use super::PerServer;
 use crate::raft::Raft;

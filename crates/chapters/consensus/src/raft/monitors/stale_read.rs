@@ -2,7 +2,7 @@
 //! §6.4).
 
 use lightcone_building_blocks::replicated::{Command, Index, Serial};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
 

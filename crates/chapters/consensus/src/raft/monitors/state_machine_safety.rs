@@ -4,7 +4,8 @@
 use lightcone_building_blocks::digest::Digest;
 use lightcone_building_blocks::replicated::{Entry, Index, command_text};
 use lightcone_building_blocks::stack::Stack;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::PerServer;

@@ -1,8 +1,8 @@
 //! The client's facts (§4).
 
 use lightcone_building_blocks::replicated::Serial;
-use lightcone_sim::fact::{Fact, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::fact::{Fact, Teller};
 
 use crate::vr::Vr;
 

@@ -11,8 +11,8 @@ mod view_change;
 use itertools::Itertools;
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::replicated::{Entry, Index, Log};
-use lightcone_sim::fact::{Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::fact::{Phrase, Teller};
 
 use super::Vr;
 use super::describe::operations;

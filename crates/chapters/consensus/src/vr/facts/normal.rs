@@ -2,9 +2,9 @@
 
 use lightcone_building_blocks::replicated::{Command, Entry, Index, Request};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 
 use super::quorum;
 use crate::named;

@@ -1,9 +1,9 @@
 //! The facts of recovery (§4.3) and of restart counts.
 
 use lightcone_building_blocks::replicated::Log;
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::sorted::Set;
 
 use super::quorum;

@@ -1,9 +1,9 @@
 //! The facts of state transfer (§5.2).
 
 use lightcone_building_blocks::replicated::{Entry, Index, Log};
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
 
 use super::{dropped, enters};
 use crate::vr::Vr;

@@ -1,9 +1,9 @@
 //! The facts of a view change (§4.2).
 
 use lightcone_building_blocks::replicated::{Index, Log};
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::{dropped, enters, quorum};

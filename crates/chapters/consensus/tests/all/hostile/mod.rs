@@ -6,9 +6,8 @@ mod multi;
 mod pbft;
 mod raft;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::script::{Script, answers};
 use lightcone_story::{A, B, C, Played};
 

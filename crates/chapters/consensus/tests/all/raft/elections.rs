@@ -1,9 +1,7 @@
 //! After a leader crashes, the first candidate is random, but a fast clock favours its server.
 
 use lightcone_consensus::raft::Raft;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::stage::*;
 

@@ -1,9 +1,8 @@
 //! The default scenario, and a rule for all examples. Each example also has a text in `tests/texts/raft`.
 
-use lightcone_sim::Protocol;
-use lightcone_consensus::raft::Raft;
 use lightcone_building_blocks::replicated::Index;
-use lightcone_sim::time::Ns;
+use lightcone_consensus::raft::Raft;
+use lightcone_sim::{Ns, Protocol};
 
 use super::stage::*;
 

@@ -1,8 +1,7 @@
 //! Servers come and go while clients are served (dissertation, §4).
 
 use lightcone_consensus::raft::Params;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 
 use super::stage::*;
 

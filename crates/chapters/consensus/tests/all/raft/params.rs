@@ -1,6 +1,5 @@
-use lightcone_sim::Run;
 use lightcone_consensus::raft::Raft;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Run};
 
 use super::stage::*;
 

@@ -1,9 +1,7 @@
 //! PreVote and CheckQuorum: an isolated server deposes no leader, and an isolated leader steps down.
 
 use lightcone_consensus::raft::Variant;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::stage::*;
 

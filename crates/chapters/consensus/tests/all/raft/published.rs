@@ -6,11 +6,10 @@
 //! Here a run starts when that heartbeat arrives, so all election timers start at once. The paper gives no one-way
 //! latency. `WAY` is fitted to the published median for timeouts of 150 to 155 ms, and the other figures follow.
 
-use lightcone_sim::Run;
 use lightcone_consensus::raft::Raft;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, Ns, Run, Scenario};
 use lightcone_story::{Dice, seeds};
 
 use super::stage::*;

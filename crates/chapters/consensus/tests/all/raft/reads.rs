@@ -1,13 +1,11 @@
 //! Reads through the log, by ReadIndex and by lease (dissertation, §6.4): their cost, and their behaviour at a deposed
 //! leader.
 
+use lightcone_building_blocks::replicated::Index;
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
 use lightcone_consensus::raft::{Params, Variant};
-use lightcone_building_blocks::replicated::Index;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
 use super::stage::*;
 

@@ -1,10 +1,9 @@
-use lightcone_consensus::raft::Raft;
 use lightcone_building_blocks::replicated::{Index, Term};
+use lightcone_consensus::raft::Raft;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::numbers::Gauge;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::numbers::Gauge;
+use lightcone_sim::{Action, Ns};
 
 use super::stage::*;
 
@@ -65,7 +64,7 @@ fn a_follower_far_behind_is_brought_up_in_batches() {
 
 #[test]
 fn a_message_says_what_it_is_in_few_words_and_in_a_sentence() {
-    use lightcone_sim::session::Session;
+    use lightcone_sim::Session;
     let mut scenario = quiet(5);
     scenario.push(Ns::ms(500), op("put x 1", A));
     let stage = play(scenario);

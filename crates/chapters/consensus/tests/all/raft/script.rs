@@ -1,6 +1,6 @@
 //! Parses the test scripts of etcd's Raft: commands and their expected output.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 pub struct Command<'a> {
     pub words: Vec<&'a str>,

@@ -17,14 +17,12 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use lightcone_consensus::raft::{Msg, Params, Raft, Role, Timer};
 use lightcone_building_blocks::replicated::{Command as Entered, Index};
-use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
+use lightcone_consensus::raft::{Msg, Params, Raft, Role, Timer};
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::protocol::Status;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
+use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 
 use super::script::{Command, change_in_words, commands, deed, entries, numbers, server};
 use super::stage::*;

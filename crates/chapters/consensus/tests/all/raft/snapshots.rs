@@ -1,8 +1,7 @@
 //! Tests of log compaction (§7).
 
 use lightcone_building_blocks::replicated::Index;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 
 use super::stage::*;
 

@@ -1,15 +1,11 @@
 //! Test helpers that run a scenario and query the result.
 
 use lightcone_consensus::raft::{Params, Raft, Server, Stable, State};
-use lightcone_sim::Cursor;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
+use lightcone_sim::session::Progress;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, Cursor, NodeId, Ns, Run, Scenario, Session};
 use serde_json::Value;
 
 pub const A: NodeId = NodeId::server(0);

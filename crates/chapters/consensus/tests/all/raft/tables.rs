@@ -9,7 +9,7 @@ use std::fs;
 
 use lightcone_building_blocks::quorum::{self, Vote};
 use lightcone_building_blocks::replicated::{Change, Config, Refused};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::sorted::Set;
 
 /// A command's input lines and expected output lines.

@@ -1,8 +1,7 @@
 //! A leader hands over before it is switched off (dissertation, §3.10).
 
 use lightcone_consensus::raft::Params;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario};
 
 use super::stage::*;
 

@@ -3,11 +3,8 @@
 use std::collections::BTreeSet;
 
 use lightcone_consensus::raft::{Raft, Variant};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::promise::Guarantee::{self, Invariant, Model};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::Dice;
 use lightcone_story::hunted::{breaking, hunt_of};
 use serde_json::{Value, json};

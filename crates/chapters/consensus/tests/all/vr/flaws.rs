@@ -1,8 +1,7 @@
 //! Shows why each rule is needed: without it, an acknowledged write is lost.
 
 use lightcone_consensus::vr::Vr;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 use lightcone_story::{A, B, C, shared_log, with};
 
 type Stage = shared_log::Stage<Vr>;

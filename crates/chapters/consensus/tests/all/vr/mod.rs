@@ -1,11 +1,8 @@
 mod flaws;
 
 use lightcone_consensus::vr::Vr;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry};
 use lightcone_story::{A, B, C, cards, example, play, quiet, with_script};
 
 fn op(text: &str) -> Action {

@@ -1,8 +1,7 @@
 //! Shows why each rule is needed. With the usual seed, C leads first.
 
 use lightcone_consensus::zab::Zab;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns};
 use lightcone_story::{A, B, C, Played, shared_log};
 
 type Stage = shared_log::Stage<Zab>;

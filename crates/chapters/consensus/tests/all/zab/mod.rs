@@ -1,9 +1,8 @@
 mod flaws;
 
 use lightcone_consensus::zab::Zab;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns};
 use lightcone_story::{A, B, C, Played, play, quiet, with, with_script};
 
 fn op(client: u16, text: &str, node: NodeId) -> Action {

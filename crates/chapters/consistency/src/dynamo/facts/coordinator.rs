@@ -2,8 +2,9 @@
 
 use lightcone_building_blocks::register::Op;
 use lightcone_building_blocks::words;
-use lightcone_sim::fact::{Count, Fact, Phrase, Teller};
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::fact::{Count, Fact, Phrase, Teller};
 use lightcone_sim::protocol::{Rank, call_words};
 use lightcone_sim::sorted::Map;
 

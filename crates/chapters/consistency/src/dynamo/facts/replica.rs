@@ -3,9 +3,9 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_building_blocks::readings::ms;
-use lightcone_sim::fact::{Fact, Phrase, Teller};
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::protocol::fact::{Fact, Phrase, Teller};
 use lightcone_sim::sorted::Map;
 
 use crate::dynamo::{Dynamo, Stamp, Written};

@@ -1,8 +1,7 @@
 use lightcone_check::{Data, Model, Question, judge};
 use lightcone_consistency::causal::Causal;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, LinkSpec, WeightedOp};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 use super::{C1, ask, history};

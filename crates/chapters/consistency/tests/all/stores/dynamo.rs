@@ -3,11 +3,9 @@ use std::collections::BTreeSet;
 use lightcone_check::{History, Model, OpStatus};
 use lightcone_consistency::dynamo::Dynamo;
 use lightcone_consistency::dynamo::coordinator::ring;
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario};
 use lightcone_story::*;
 
 use super::{C1, C2, D, E, ask, cut_off, history};

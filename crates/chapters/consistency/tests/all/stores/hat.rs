@@ -3,9 +3,8 @@
 
 use lightcone_check::{Data, Model, Question, judge};
 use lightcone_consistency::hat::Hat;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::Latency;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 use super::{C1, C2, ask, cut_off, history};

@@ -6,10 +6,8 @@ mod search;
 
 use lightcone_check::History;
 use lightcone_check::runs::history_of;
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::Played;
 
 const D: NodeId = NodeId::server(3);

@@ -6,9 +6,8 @@
 
 use lightcone_consistency::dynamo::Dynamo;
 use lightcone_consistency::dynamo::coordinator::ring;
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
-use lightcone_sim::time::Ns;
+use lightcone_sim::scenario::{Latency, LinkSpec};
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_story::*;
 
 use super::{C1, ask};

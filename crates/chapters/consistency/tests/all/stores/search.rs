@@ -1,7 +1,6 @@
 use lightcone_check::OpStatus;
 use lightcone_consistency::search::Search;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Scenario};
 use lightcone_story::*;
 
 use super::{C1, E, ask, cut_off, history};

@@ -13,8 +13,7 @@ use lightcone_exercises::{Grader, HandIn, Item, Mark, Points};
 use lightcone_formats::link::{self, Document};
 use lightcone_formats::zip::{Archive, own_names};
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::{ProtocolEntry, Scenario};
 use serde_json::{Value, json};
 
 use super::outputs::Outputs;

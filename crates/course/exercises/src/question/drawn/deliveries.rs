@@ -2,8 +2,8 @@
 //! each arrival is a delivery.
 
 use itertools::Itertools;
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::{NodeId, Session};
 
 use super::readings::Finding;
 use super::template::yes_or_no;
@@ -84,7 +84,7 @@ fn is_legible(run: &dyn Session, all: &[Delivery]) -> bool {
         let time = run.trace().event(id).map_or(0, |event| event.at().0);
         (time as f64, f64::from(id.node.number()))
     };
-    let unit = lightcone_sim::time::Ns::ms(10).0 as f64;
+    let unit = lightcone_sim::Ns::ms(10).0 as f64;
 
     let passes_through = |(delivery, &event): (&Delivery, &EventId)| {
         let [from, to, (time, lane)] = [delivery.sent, delivery.at, event].map(place);

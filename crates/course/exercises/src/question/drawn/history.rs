@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use lightcone_check::{Data, Model, Question, Verdict, judge, runs};
 use lightcone_labs::end;
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 
 use super::readings::Finding;
 use super::template::yes_or_no;

@@ -16,10 +16,9 @@ use itertools::Itertools;
 use lightcone_formats::link::{Document, of_moves};
 use lightcone_formats::picture::Screen;
 use lightcone_labs::{Topic, end};
-use lightcone_sim::program;
+use lightcone_sim::protocol::program;
 use lightcone_sim::recorded::SKETCH;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::session::Session;
+use lightcone_sim::{ProtocolEntry, Session};
 use serde_json::{Map, Value};
 
 use self::readings::{Finding, Readings};

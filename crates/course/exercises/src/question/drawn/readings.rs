@@ -2,10 +2,10 @@
 
 use itertools::Itertools;
 use lightcone_labs::end;
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::pictures::Form;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::protocol::MsgView;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::Form;
+use lightcone_sim::{NodeId, Session};
 
 use super::{deliveries, history, schedule};
 use crate::marks::Marks;

@@ -8,7 +8,8 @@ use lightcone_check::{
     Data, Edge, History, Model, OpStatus, Operation, Question, Relation, Report, Verdict, judge,
 };
 use lightcone_diagram::Target;
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
 use serde_json::{Value, json};
 
 use super::readings::Finding;

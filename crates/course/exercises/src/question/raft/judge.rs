@@ -1,10 +1,10 @@
 //! Judges all of Raft's logs at once. Section numbers are those of the paper.
 
 use itertools::Itertools;
-use lightcone_consensus::raft::{Raft, Role};
 use lightcone_building_blocks::quorum::majority;
 use lightcone_building_blocks::replicated::{Index, Log, Term};
-use lightcone_sim::ids::NodeId;
+use lightcone_consensus::raft::{Raft, Role};
+use lightcone_sim::NodeId;
 
 use super::{entries, running};
 use crate::question::Part;

@@ -3,13 +3,11 @@
 mod judge;
 
 use itertools::Itertools;
-use lightcone_consensus::raft::{self, AppendEntries, Appended, Msg, Raft, Role, State, Timer};
 use lightcone_building_blocks::replicated::{Entry, Index, Log, command_text};
 use lightcone_building_blocks::words::TextOr;
-use lightcone_sim::ids::NodeId;
+use lightcone_consensus::raft::{self, AppendEntries, Appended, Msg, Raft, Role, State, Timer};
 use lightcone_sim::protocol::LogItem;
-use lightcone_sim::rules;
-use lightcone_sim::run::Run;
+use lightcone_sim::{NodeId, Run, rules};
 
 use super::observe::{ObservedStep, Practised, Server};
 use super::part::NONE;

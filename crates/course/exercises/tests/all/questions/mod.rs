@@ -7,12 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use lightcone_exercises::question::{Question, cases, judgements};
-use lightcone_exercises::{AnyExercise, Assignment, Grader, HandIn, Mark, Practice, Topic, sheet};
+use lightcone_exercises::{AnyExercise, Assignment, Grader, HandIn, Mark, sheet};
+use lightcone_labs::{Practice, Topic};
 use lightcone_protocols::{all, find};
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario};
 use serde_json::{Value, json};
 
 fn question(topic: Topic, seed: usize) -> Question {

@@ -1,10 +1,10 @@
 //! Follows causes: the path of a call, and the evidence of a violation.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::monitor::is_named;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, OpRecord};
+use lightcone_sim::{NodeId, Ns};
 
 use crate::content::focus::search::Search;
 

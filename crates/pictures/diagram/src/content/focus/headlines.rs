@@ -1,7 +1,8 @@
 //! The subject `headline`: the outcomes that a protocol declares, written at their events.
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::protocol::headline::Headline;
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::protocol::Headline;
 use lightcone_sim::story::Heading;
 
 use crate::content::focus::reworded::{QuotedCalls, reworded_parts, with_transaction_names};

@@ -3,10 +3,9 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
 use lightcone_sim::sorted::{self, Map, Set};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, Ns};
 
 use crate::content::focus::MOST_GROUPS;
 use crate::content::focus::causes::ends;

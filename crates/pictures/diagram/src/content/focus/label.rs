@@ -1,8 +1,7 @@
 //! Matches the part of a message's label that a lab or a link quotes.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::{NodeId, Scenario, Session};
 
 use crate::content::focus::reworded::earlier_label;
 

@@ -14,9 +14,8 @@ use std::fmt;
 
 use lightcone_sim::ids::{EntryId, EventId, MsgId, OpId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use crate::base::scene::Target;
 use crate::base::view::Focus;

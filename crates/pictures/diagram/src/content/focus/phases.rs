@@ -1,9 +1,8 @@
 //! Groups messages that can share a label: a broadcast, its replies, or an all-to-all phase.
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::{self, Map, Set};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 /// Messages with the same kind and label, sent at about the same time on different links.
 #[derive(Clone, Debug, PartialEq)]

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 use lightcone_sim::sorted::Set;
 
 /// Words from the headings of earlier releases, which saved subjects may still quote, each with its current wording.

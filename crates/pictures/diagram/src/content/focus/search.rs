@@ -1,11 +1,10 @@
 //! Looks for subjects within a span of a run.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::scenario::{Action, Entry, KINDS, Target};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::scenario::{Entry, KINDS, Target};
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord, MessageRecord, Trace};
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use crate::base::view::Focus;
 use crate::content::flights::ending;

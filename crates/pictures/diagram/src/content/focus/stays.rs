@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use lightcone_sim::Ns;
 use lightcone_sim::ids::{EventId, MsgId, OpId};
-use lightcone_sim::numbers::Served;
+use lightcone_sim::protocol::numbers::Served;
 use lightcone_sim::sorted::{self, Set};
-use lightcone_sim::time::Ns;
 
 use crate::content::focus::search::Search;
 
@@ -49,7 +49,12 @@ impl Search<'_> {
             let senders = path.iter().filter_map(|&id| self.trace.sender(id));
             let ends: Set<EventId> = senders.chain(arrivals.iter().copied()).collect();
             for end in ends.into_iter().filter(|end| !end.node.is_client()) {
-                let own = self.session.simulation().served(end).into_iter().filter(|served| served.call == Some(call));
+                let own = self
+                    .session
+                    .simulation()
+                    .served(end)
+                    .into_iter()
+                    .filter(|served| served.call == Some(call));
                 stays.extend(own.filter_map(|served| self.stay(call, &arrivals, end, served)));
             }
         }

@@ -1,8 +1,7 @@
 //! Parses the subjects of a focus.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::{NodeId, Ns, Scenario};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Subject<'a> {

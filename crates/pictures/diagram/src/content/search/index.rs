@@ -2,9 +2,8 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
+use lightcone_sim::{Ns, Session};
 
 use crate::content::critical::requests;
 use crate::content::search::motif::Motif;
@@ -45,7 +44,8 @@ impl Index {
         for &event in &events {
             push_lower(&mut text, &sentence(session, event, until));
             // Skip the random span ids, which would match searches such as `db` or `500` by chance.
-            let attributes = session.spans().span(event).map(|span| span.attributes).unwrap_or_default().lines();
+            let attributes =
+                session.spans().span(event).map(|span| span.attributes).unwrap_or_default().lines();
             for line in attributes
                 .filter(|line| !line.starts_with("span_id=") && !line.starts_with("parent_span_id="))
             {

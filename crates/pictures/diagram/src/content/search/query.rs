@@ -3,9 +3,7 @@
 use std::fmt::Write;
 use std::ops::Range;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::content::names::name_of;
 use crate::content::search::motif::Motif;

@@ -1,13 +1,12 @@
 //! Converts a state picture into drawable pieces and a text description.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
+use lightcone_sim::protocol::pictures::{Deadline, Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{self, LogItem, Weight};
-use lightcone_sim::session::Session;
 use lightcone_sim::skew::{Skew, timestamp};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{OpRecord, Trace};
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::palette::{hue, ordinal};
@@ -145,8 +144,8 @@ pub(super) fn log_piece(session: &dyn Session, item: &LogItem, changed: bool) ->
     let text = session.scenario().named_of_all(session.simulation().words_if_call(item.text.clone()));
 
     // In a run that is played by moves, the logs are short, so there is room to show each entry's term.
-    let has_terms =
-        Ink::of_run(session.trace()).has(Ink::RIVALS) && session.simulation().legend().sentence("term").is_some();
+    let has_terms = Ink::of_run(session.trace()).has(Ink::RIVALS)
+        && session.simulation().legend().sentence("term").is_some();
     let version = item.epoch.filter(|_| has_terms).map(|term| format!("t{term}")).unwrap_or_default();
     Piece::new(
         Sign::Chip(Item::new(text).version(version).standing(standing)),

@@ -1,10 +1,9 @@
 //! Compares the state pictures of one name across nodes, so that a picture that does not fit can keep the pieces in
 //! which the nodes differ.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Standing;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::Standing;
+use lightcone_sim::{NodeId, Session};
 
 use crate::content::state::LOG;
 use crate::content::state::cells::{Cell, Contrast, Entry, Order, Piece, Sign, log_piece};

@@ -1,12 +1,11 @@
 //! Selects the quorum counts, such as votes received, to show beside the events in focus.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Form, Picture};
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::protocol::pictures::{Form, Picture};
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::content::focus::Marks;
 use crate::content::rivals::is_of_election;
@@ -23,8 +22,9 @@ const MAX_SHOWN_COUNTS: usize = 9;
 pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(EventId, Picture)> {
     let (mut reached, mut open) = (Vec::new(), Vec::<(EventId, Picture)>::new());
     for &event in focus.events.iter().filter(|_| focus.events.len() <= MAX_REPLAYED_EVENTS) {
-        let [before, own] = [event.index - 1, event.index]
-            .map(|count| session.simulation().pictures(event.node, after(session.trace(), event.node, count)));
+        let [before, own] = [event.index - 1, event.index].map(|count| {
+            session.simulation().pictures(event.node, after(session.trace(), event.node, count))
+        });
         // Forget counts that the node has stopped showing.
         open.retain(|(at, count)| at.node != event.node || own.iter().any(|own| own.name == count.name));
         let is_elected = |count: &Picture| {

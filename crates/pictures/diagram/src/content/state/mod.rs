@@ -7,13 +7,12 @@ pub(crate) mod survey;
 
 use std::cmp::Reverse;
 
-use lightcone_sim::ids::{EventId, NodeId, TimerId};
+use lightcone_sim::ids::{EventId, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::{Deadline, Form, Item, Picture};
 use lightcone_sim::sorted::{self, Set};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::content::state::survey::{THOROUGH, samples};
 

@@ -1,13 +1,11 @@
 //! Samples a run to learn which state pictures a view has and how large they get.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Form, Picture};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::{Form, Picture};
 use lightcone_sim::skew::Skew;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::content::state::cells::{Cell, call, cell};
 use crate::content::state::{LOG, READING, Ranking, USUAL, after, described, fields};

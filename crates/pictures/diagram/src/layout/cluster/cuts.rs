@@ -1,10 +1,9 @@
 //! Places network cuts at a moment: a partition as a line between its sides, single cuts as bars across their links.
 
-use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
+use lightcone_sim::{Action, NodeId, Session};
 
 use crate::base::place::{Place, at};
 use crate::content::names::name_of_cut;

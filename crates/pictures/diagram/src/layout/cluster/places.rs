@@ -1,6 +1,6 @@
 //! Places the nodes of the cluster view: servers in a ring, and clients beside it (landscape) or below it (portrait).
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 
 use crate::base::place::{Place, at};
 use crate::layout::geometry::turn;
@@ -163,7 +163,7 @@ pub(crate) fn around(part: f64) -> (f64, f64) {
 
 #[cfg(test)]
 mod tests {
-    use lightcone_sim::ids::Nodes;
+    use lightcone_sim::Nodes;
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! A shared time axis for two runs: common events appear once, and the others do not overlap.
 
-use lightcone_sim::compare::Common;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::compare::Common;
 
 use crate::base::view::{Space, TimeScale, View};
 use crate::content::fold::Folds;

@@ -1,9 +1,9 @@
 //! Aligns the folds of two runs, so that their common part is folded identically and no fold spans the point where they
 //! diverge.
 
-use lightcone_sim::compare::Common;
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::compare::Common;
 
 use crate::content::fold::{Folds, stretches};
 

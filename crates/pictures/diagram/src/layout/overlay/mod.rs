@@ -9,11 +9,12 @@ pub(crate) mod rails;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_sim::compare::Common;
-use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes, OpId};
+use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::trace::compare::Common;
 use lightcone_sim::trace::{OpRecord, Trace};
+use lightcone_sim::{NodeId, Nodes};
 
 use crate::base::place::at;
 use crate::base::scene::Target;

@@ -1,8 +1,8 @@
 //! Finds where each lane forks into two rails, one per run.
 
-use lightcone_sim::compare::Common;
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::compare::Common;
 
 use crate::layout::Layout;
 use crate::layout::measures::LEAD;

@@ -9,7 +9,7 @@ mod spots;
 
 use std::rc::Rc;
 
-use lightcone_sim::session::Session;
+use lightcone_sim::Session;
 
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Target};

@@ -3,9 +3,8 @@
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::trace::EventKind;
+use lightcone_sim::{Action, Session};
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;

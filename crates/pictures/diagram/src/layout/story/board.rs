@@ -5,13 +5,12 @@
 
 use std::ops::Range;
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::story::{Episode, Story};
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::view::Stamps;

@@ -7,11 +7,10 @@
 //! While any clock is wrong, lanes also get ticks at regular readings of their own node's clock. If B's clock runs
 //! twice as fast as A's, B's ticks are twice as dense.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::skew::{Skew, reading};
-use lightcone_sim::time::{LocalNs, Ns};
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{LocalNs, NodeId, Ns};
 
 use crate::base::place::{Place, at};
 use crate::content::cast::key_of;

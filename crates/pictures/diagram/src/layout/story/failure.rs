@@ -5,9 +5,9 @@
 
 use std::rc::Rc;
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
 use lightcone_sim::trace::Trace;
 

@@ -9,10 +9,9 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::{Form, Picture};
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::{Form, Picture};
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::view::{Frame, Space, TimeScale, View};

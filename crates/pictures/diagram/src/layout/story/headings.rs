@@ -1,8 +1,8 @@
 //! Chooses the text of each column's heading, wraps it, and computes the minimum length of the column. A heading has a
 //! bold *title*, such as "x=2 is committed", and a plain *detail*, such as "B counts 3 of 5". Lengths are in em.
 
+use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Heading;
 use lightcone_sim::trace::EventKind;
 

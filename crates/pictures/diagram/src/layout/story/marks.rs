@@ -3,11 +3,9 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind, MessageRecord, OpRecord, Trace};
+use lightcone_sim::{Action, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::place::at;

@@ -66,14 +66,12 @@ pub(crate) mod states;
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Session;
 use lightcone_sim::skew::Skew;
 use lightcone_sim::story::{Heading, Story};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, EventRecord, Trace};
+use lightcone_sim::{NodeId, Ns, Scenario, Session};
 
 use self::board::{Board, Writer};
 use self::headings::{LINES, Line, MARGIN, row};

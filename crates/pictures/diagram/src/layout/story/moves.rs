@@ -3,9 +3,9 @@
 //! A move is one action of a person who plays a run by hand, such as "A times out". It can have several outcomes, and
 //! its title then spans several columns.
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::moves::PlayedMove;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
 use crate::base::ink::Ink;

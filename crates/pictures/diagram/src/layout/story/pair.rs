@@ -4,12 +4,10 @@
 use std::rc::Rc;
 
 use lightcone_sim::ask::Endings;
-use lightcone_sim::ids::Nodes;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 use lightcone_sim::story::Story;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{Nodes, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::view::{AUTO_STATE, Flow, MIN_TEXT_PX, Space, View};

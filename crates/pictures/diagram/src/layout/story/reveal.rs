@@ -6,11 +6,10 @@ use std::rc::Rc;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
-use lightcone_sim::session::Session;
 use lightcone_sim::skew::Skew;
 use lightcone_sim::story::{Episode, Heading, Story};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind};
+use lightcone_sim::{Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::scene::Target;

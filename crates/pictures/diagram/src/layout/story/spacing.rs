@@ -3,7 +3,8 @@
 //! A mark's position is computed from the marks before it, so adding or changing later marks does not push earlier ones
 //! aside.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::NodeId;
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{EventKind, Trace};

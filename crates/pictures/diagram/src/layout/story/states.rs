@@ -6,11 +6,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::scene::Shape;

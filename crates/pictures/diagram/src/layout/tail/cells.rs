@@ -1,6 +1,6 @@
 //! Lays out the pieces of state pictures within a column. All lengths are in em.
 
-use lightcone_sim::pictures::Item;
+use lightcone_sim::protocol::pictures::Item;
 use lightcone_sim::sorted::sort_by_key;
 
 use crate::base::text::{BOLD, bold_width, shorten, width};

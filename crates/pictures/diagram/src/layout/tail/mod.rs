@@ -11,12 +11,11 @@ mod spans;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::Picture;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::base::text::{LEADING, bold_width, width};

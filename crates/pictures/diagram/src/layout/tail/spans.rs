@@ -3,10 +3,10 @@
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Picture;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::{NodeId, Session};
 
 use crate::content::state::after;
 use crate::layout::Layout;

@@ -2,7 +2,7 @@
 //! each server.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
+use lightcone_sim::protocol::pictures::Form;
 
 use crate::base::classes::Class;
 use crate::base::palette::hue_in;
@@ -183,7 +183,8 @@ impl Collector<'_> {
             let Some(begin) = self.session.trace().event(span.begin) else { continue };
 
             let key = format!("{}-{}-text-{}", span.begin, span.level, range.0 as u64);
-            let name = self.session.scenario().named_of_all(self.session.simulation().words_if_call(name.clone()));
+            let name =
+                self.session.scenario().named_of_all(self.session.simulation().words_if_call(name.clone()));
             let owner = Owner::Bars(vec![corners(range, (span.middle - half, span.middle + half))]);
             self.texts.push(Text {
                 need: if self.is_figure { Need::Wanted } else { Need::Optional },

@@ -1,16 +1,14 @@
 //! The texts at events and along lanes: violations, notes, faults, roles, timestamps, counts and clocks' readings.
 
 use lightcone_sim::clock::Segment;
-use lightcone_sim::ids::{EventId, NodeId, TimerId};
+use lightcone_sim::ids::{EventId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
 use lightcone_sim::skew::{Skew, timestamp};
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
 use lightcone_sim::words::earliness;
+use lightcone_sim::{Action, NodeId, Ns, Session};
 
 use crate::base::classes::Class;
 use crate::base::ink::Ink;

@@ -7,9 +7,8 @@ mod messages;
 mod sketch;
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
+use lightcone_sim::{Ns, Session};
 
 use crate::base::place::Place;
 use crate::base::scene::Target;

@@ -7,9 +7,9 @@ mod words;
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::session::Session;
+use lightcone_sim::ids::MsgId;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::classes::{Class, LayerKind};
 use crate::base::palette::hue_in;

@@ -1,9 +1,9 @@
 //! Draws the nodes of the cluster view: name, role, epoch, fault state, and a ring around the node that acted last.
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
-use lightcone_sim::session::Session;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::classes::Class;
 use crate::base::palette::hue_in;
@@ -222,7 +222,8 @@ impl Painter<'_> {
         put(NodeText::Name, &[&summary.name, &summary.name.replace(' ', "")], text * up.0, text * up.1);
         if let Some(status) = summary.status {
             let short = abbreviation(status.role);
-            let epoch = status.epoch.map(|epoch| self.session.simulation().epoch_name(epoch)).unwrap_or_default();
+            let epoch =
+                status.epoch.map(|epoch| self.session.simulation().epoch_name(epoch)).unwrap_or_default();
             if size == DetailLevel::All {
                 put(NodeText::Role, &[status.role, &short], text * 0.4, text);
                 put(NodeText::Epoch, &[&epoch], text * 1.7, text * 1.05);

@@ -1,7 +1,7 @@
 //! The queue beside a server: a box for each request that waits, and a dot for each busy worker.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::numbers::Reading;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::numbers::Reading;
 
 use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at};

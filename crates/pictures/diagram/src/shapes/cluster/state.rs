@@ -1,10 +1,9 @@
 //! The pictures of state beside the nodes of a cluster.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::Form;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Anchor;

@@ -6,7 +6,6 @@ use crate::base::scene::{Anchor, Target};
 use crate::base::text::{shorten, width};
 use crate::base::view::{Flow, Labels};
 use crate::content::flights::{Flight, State};
-use lightcone_sim::words::title;
 use crate::layout::cluster::cuts::{Cut, pieces};
 use crate::layout::geometry::{Area, Line};
 use crate::layout::placer::nearby::{Label, Near};
@@ -14,6 +13,7 @@ use crate::layout::placer::occupancy::Kind;
 use crate::layout::shaft::Shaft;
 use crate::shapes::cluster::{Painter, Track};
 use crate::shapes::pen::Pen;
+use lightcone_sim::words::title;
 
 /// Up to this many nodes, texts keep off all links where they can, so that they stay in place while messages fly.
 const FEW_NODES: usize = 12;

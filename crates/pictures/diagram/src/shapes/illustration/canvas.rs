@@ -1,10 +1,9 @@
 //! The drawing area of an illustration, and the marks that all kinds of illustration share. *Along* is x here, and
 //! *across* is y.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::Tone;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::illustration::Tone;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};

@@ -1,11 +1,11 @@
 //! A cut through named events, which stand in causal order. The inside of the cut is tinted.
 
-use lightcone_sim::ids::{EventId, MsgId, NodeId};
-use lightcone_sim::illustration::{Cut, Form, Illustration};
+use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::illustration::{Cut, Form, Illustration};
 use lightcone_sim::sorted::{Map, sort_by_key};
 use lightcone_sim::trace::Trace;
+use lightcone_sim::{NodeId, Session};
 
 use super::IllustrationView;
 use super::canvas::{Canvas, between, distance};

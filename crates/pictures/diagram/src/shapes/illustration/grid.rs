@@ -1,6 +1,6 @@
 //! Nodes in rows and columns, with a band behind each named set.
 
-use lightcone_sim::illustration::Grid;
+use lightcone_sim::protocol::illustration::Grid;
 
 use super::canvas::{Canvas, between};
 use crate::base::place::at;

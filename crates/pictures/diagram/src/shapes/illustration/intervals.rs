@@ -1,6 +1,6 @@
 //! Rows of intervals, bars and points above an axis of their own.
 
-use lightcone_sim::illustration::{Intervals, Row, Tone};
+use lightcone_sim::protocol::illustration::{Intervals, Row, Tone};
 
 use super::canvas::{Canvas, tone_class};
 use crate::base::place::at;

@@ -12,11 +12,10 @@ use std::fmt;
 use std::rc::Rc;
 use std::str::FromStr;
 
-use lightcone_sim::ids::{EventId, NodeId};
-use lightcone_sim::illustration::{Form, Illustration, Kind};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Action;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::illustration::{Form, Illustration, Kind};
+use lightcone_sim::{Action, NodeId, Session};
 
 use self::canvas::Canvas;
 use crate::base::place::at;

@@ -2,8 +2,8 @@
 
 use std::f64::consts::TAU;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::Ring;
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::Ring;
 
 use super::canvas::Canvas;
 use crate::base::palette::lane_hue;

@@ -2,8 +2,8 @@
 //!
 //! Callers stand left of the tiers that they call. If the room is too small for that, each tier gets one row.
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::illustration::{Member, Patience, Tier, Tiers, Tone};
+use lightcone_sim::NodeId;
+use lightcone_sim::protocol::illustration::{Member, Patience, Tier, Tiers, Tone};
 use lightcone_sim::session::Condition;
 
 use super::canvas::{Canvas, between, tone_class};

@@ -1,6 +1,6 @@
 //! Trees, level by level from their roots down.
 
-use lightcone_sim::illustration::{Tone, Vertex};
+use lightcone_sim::protocol::illustration::{Tone, Vertex};
 
 use super::canvas::{Canvas, tone_class};
 use crate::base::place::at;

@@ -1,6 +1,6 @@
 //! Draws the lanes' heads of an overlay: each node's name and current status, once per run if they differ.
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::NodeId;
 use lightcone_sim::order::Key;
 
 use crate::base::classes::Class;

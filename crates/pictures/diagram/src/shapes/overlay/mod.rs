@@ -8,6 +8,5 @@ mod lanes;
 pub use crate::content::two::{RunPair, Side};
 pub use crate::layout::overlay::Overlay;
 
-
 /// Extra CSS rules for overlays, for both themes.
 pub const CSS: &str = include_str!("overlay.css");

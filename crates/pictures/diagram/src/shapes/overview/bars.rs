@@ -1,7 +1,7 @@
 //! The overview's histogram bars and their legend.
 
+use lightcone_sim::Ns;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Lane};
 
 use crate::base::classes::Class;

@@ -12,8 +12,8 @@ mod words;
 
 use std::rc::Rc;
 
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::Session;
 
 use crate::base::classes::LayerKind;
 use crate::base::place::at;

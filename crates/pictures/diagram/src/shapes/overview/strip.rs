@@ -4,10 +4,9 @@ use std::rc::Rc;
 
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
+use lightcone_sim::{Ns, Session};
 
 use crate::base::palette::hue;
 use crate::base::place::{Place, at};

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use lightcone_sim::time::Ns;
+use lightcone_sim::Ns;
 use lightcone_sim::trace::Instant;
 
 use crate::base::place::{Place, at};

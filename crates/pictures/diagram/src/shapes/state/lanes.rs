@@ -1,6 +1,6 @@
 //! Draws the spans of state beside the lanes.
 
-use lightcone_sim::pictures::Form;
+use lightcone_sim::protocol::pictures::Form;
 
 use crate::base::palette::hue_in;
 use crate::base::place::at;

@@ -6,11 +6,11 @@ pub(crate) mod stays;
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::pictures::Form;
-use lightcone_sim::session::Session;
+use lightcone_sim::protocol::pictures::Form;
 use lightcone_sim::sorted::sort_by_key;
+use lightcone_sim::{NodeId, Session};
 
 use crate::base::classes::LayerKind;
 use crate::base::place::{at, px};

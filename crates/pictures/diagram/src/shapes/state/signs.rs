@@ -1,6 +1,6 @@
 //! Draws the pieces of a picture of state. They are upright, whichever way time runs.
 
-use lightcone_sim::pictures::{Item, Standing};
+use lightcone_sim::protocol::pictures::{Item, Standing};
 
 use crate::base::classes::Class;
 use crate::base::place::{PlacedText, at, px};

@@ -3,9 +3,7 @@
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Shape, Space, View};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::{self, LoggedEvent, Recording};
-use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::Session;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Action, Ns, Scenario, Session};
 
 /// A typical desktop viewport.
 pub const SPACE: Space = Space { across_px: 640.0, along_px: 1100.0, px_per_s: 2_400.0 };

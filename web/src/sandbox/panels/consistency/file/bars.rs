@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use lightcone_check::read::Fault;
-use lightcone_check::{Operation, OpStatus};
+use lightcone_check::{OpStatus, Operation};
 use lightcone_diagram::calls::{Call, Calls, Fate, Part};
 use lightcone_diagram::witness::{CSS, Surface, reach, witness};
 use lightcone_diagram::{Flow, Layer as LayerData};

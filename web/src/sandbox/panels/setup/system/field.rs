@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use lightcone_protocols::production::services::fields::{Field, Kind};
-use lightcone_sim::decimal;
 use lightcone_sim::scenario::Latency;
 use lightcone_sim::scenario::shorthand::times_to_ns;
-use lightcone_sim::time::Ns;
+use lightcone_sim::{Ns, decimal};
 use serde_json::{Value, json};
 use yew::prelude::*;
 

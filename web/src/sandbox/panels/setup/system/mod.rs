@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use lightcone_protocols::production::services::description::Params;
 use lightcone_protocols::production::services::fields::{CALL, Field, Kind, TIER};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 use serde_json::{Value, json};
 use yew::prelude::*;
 

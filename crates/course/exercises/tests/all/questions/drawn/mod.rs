@@ -19,8 +19,8 @@ mod task;
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use lightcone_exercises::Topic;
 use lightcone_exercises::question::cases;
+use lightcone_labs::Topic;
 
 use self::task::Task;
 use super::question;

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_exercises::question::{Part, Question};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::Scenario;
 
 pub struct Task<'a> {
     pub heading: &'a str,

@@ -5,8 +5,8 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::ids::{EntryId, MsgId, NodeId, OpSource};
-use crate::time::Ns;
+use crate::ids::{EntryId, MsgId, OpSource};
+use crate::{NodeId, Ns};
 
 /// A position in a run's total order: (true time, rank, node, kind, causal ID), compared lexicographically.
 ///

@@ -9,13 +9,12 @@
 use std::fmt;
 use std::hash::Hash;
 
-use crate::fact::Phrase;
-use crate::ids::{EventId, NodeId, Nodes};
-use crate::plan::Plan;
-use crate::protocol::Protocol;
+use crate::ids::EventId;
+use crate::protocol::fact::Phrase;
 use crate::protocol::headline::{Observed, hash};
-use crate::time::Ns;
+use crate::scenario::plan::Plan;
 use crate::trace::Instant;
+use crate::{NodeId, Nodes, Ns, Protocol};
 
 /// A monitor's input: an event, and the state of its node afterwards.
 #[derive(Debug)]
@@ -131,7 +130,7 @@ impl Report<'_> {
     }
 
     /// Adds to the story an outcome that no node knows: `tea is chosen, and no server knows it yet`. The outcome shares
-    /// an episode with the nodes' outcomes of `topic`, and with the counts that [await](crate::fact::Teller::awaiting)
+    /// an episode with the nodes' outcomes of `topic`, and with the counts that [await](crate::protocol::fact::Teller::awaiting)
     /// that topic.
     pub fn outcome(&mut self, topic: impl Hash, heading: Phrase, evidence: Vec<EventId>) {
         self.outcomes.push(Observed { event: self.event, topic: hash(topic), phrase: heading, evidence });

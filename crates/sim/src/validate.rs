@@ -6,18 +6,16 @@ use serde_json::Value;
 
 use crate::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
 use crate::engine::{AnyProtocol, BadParams, Factory, configure};
-use crate::faults::RandomFaultKind;
-use crate::given::START;
 use crate::ids::excerpt;
-use crate::protocol::Protocol;
+use crate::protocol::given::START;
+use crate::protocol::stretch::STRETCH;
+use crate::scenario::faults::RandomFaultKind;
 use crate::scenario::named::{Description, NamedEntries, NamedEntry};
 use crate::scenario::{
-    Action, ClockSpec, Entry, Latency, Reorder, Scenario, Timing, VERSION, located, node_names, shorthand,
-    spelling,
+    ClockSpec, Entry, Latency, Reorder, Timing, VERSION, located, node_names, shorthand, spelling,
 };
 use crate::sorted::Set;
-use crate::stretch::STRETCH;
-use crate::time::Ns;
+use crate::{Action, Ns, Protocol, Scenario};
 
 pub const MAX_SERVERS: u16 = 1_000;
 pub const MAX_CLIENTS: u16 = 64;
@@ -52,7 +50,7 @@ impl fmt::Display for BadScenario {
 
 impl std::error::Error for BadScenario {}
 
-pub(super) fn bad<T>(text: impl Into<String>) -> Result<T, BadScenario> {
+pub(crate) fn bad<T>(text: impl Into<String>) -> Result<T, BadScenario> {
     Err(BadScenario(text.into()))
 }
 
@@ -84,7 +82,7 @@ pub fn draft_from_value(mut value: Value) -> Result<(Scenario, NamedEntries), Ba
 }
 
 /// Parses a scenario that refers to nodes only by ID, not by name.
-pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), BadScenario> {
+pub(crate) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), BadScenario> {
     let Some(object) = value.as_object_mut() else {
         return bad(
             "a scenario is a JSON object with `version`, `protocol`, `nodes`, `seed`, `until` and `script`",
@@ -129,7 +127,7 @@ pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
 }
 
 fn one_line_error(error: &serde_json::Error) -> String {
-    let text = crate::ids::one_line(&super::serde_errors::plain(error));
+    let text = crate::ids::one_line(&crate::scenario::serde_errors::plain(error));
     if text.len() > 300 { format!("{}…", text.chars().take(300).collect::<String>()) } else { text }
 }
 
@@ -189,8 +187,12 @@ fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Re
         }
     }
     for op in &scenario.workload.ops {
-        let text =
-            crate::workload::fill(&op.op, crate::chance::Chance::new(0), crate::ids::NodeId::client(0), 1);
+        let text = crate::scenario::workload::fill(
+            &op.op,
+            crate::chance::Chance::new(0),
+            crate::NodeId::client(0),
+            1,
+        );
         check(&text).map_err(|error| {
             BadScenario(format!("workload: `{}` is not an operation: {error}", excerpt(&op.op)))
         })?;
@@ -248,8 +250,8 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
 
 /// Validates the parts of a scenario that do not depend on its protocol.
 pub fn check(scenario: &Scenario) -> Result<(), BadScenario> {
-    super::moves::check(scenario)?;
-    super::demo::check(scenario)?;
+    crate::scenario::moves::check(scenario)?;
+    crate::scenario::demo::check(scenario)?;
     if scenario.version != VERSION {
         return bad(format!("format version {} is unknown: the present one is {VERSION}", scenario.version));
     }
@@ -258,7 +260,7 @@ pub fn check(scenario: &Scenario) -> Result<(), BadScenario> {
     within("until", scenario.until, Ns::ZERO, MAX_UNTIL)?;
     within("workload: every", scenario.workload.every, Ns::ZERO, MAX_UNTIL)?;
     within("workload: start", scenario.workload.start, Ns::ZERO, MAX_UNTIL)?;
-    if let super::WorkloadMode::Poisson(rate) = scenario.workload.mode {
+    if let crate::scenario::WorkloadMode::Poisson(rate) = scenario.workload.mode {
         within("workload: poisson", rate, 1, MAX_RATE)?;
     }
     check_network(scenario)?;
@@ -291,7 +293,7 @@ fn cut_links(entry: &Entry) -> u64 {
     square(groups.iter().map(Vec::len).sum()) - groups.iter().map(|group| square(group.len())).sum::<u64>()
 }
 
-pub(super) fn check_entry(entry: &Entry) -> Result<(), BadScenario> {
+pub(crate) fn check_entry(entry: &Entry) -> Result<(), BadScenario> {
     let name = format!("script entry {}", entry.id);
     // Reserve the highest IDs and ranks: a message's copy number is an entry's ID plus 2, and `Key::end_of` uses the
     // highest rank.
@@ -301,7 +303,7 @@ pub(super) fn check_entry(entry: &Entry) -> Result<(), BadScenario> {
     entry.action.check(&name, entry.at)
 }
 
-pub(super) fn check_clock(name: &str, clock: &ClockSpec) -> Result<(), BadScenario> {
+pub(crate) fn check_clock(name: &str, clock: &ClockSpec) -> Result<(), BadScenario> {
     within(&format!("{name}: drift_ppm"), clock.drift_ppm, MIN_DRIFT_PPM, MAX_DRIFT_PPM)?;
     within(&format!("{name}: rate_ppm"), clock.rate_ppm, -MAX_DRIFT_PPM, MAX_DRIFT_PPM)?;
     within(&format!("{name}: uncertainty"), clock.uncertainty, Ns::ZERO, MAX_UNTIL)?;
@@ -340,7 +342,7 @@ fn check_network(scenario: &Scenario) -> Result<(), BadScenario> {
     Ok(())
 }
 
-fn check_places(network: &super::Network) -> Result<(), BadScenario> {
+fn check_places(network: &crate::scenario::Network) -> Result<(), BadScenario> {
     within("network: places", network.places.len(), 0, 100)?;
     let mut seen = Set::new();
     for (before, place) in network.places.iter().enumerate() {
@@ -396,7 +398,7 @@ fn check_faults(scenario: &Scenario) -> Result<(), BadScenario> {
     Ok(())
 }
 
-pub(super) fn check_latency(name: &str, latency: &Latency) -> Result<(), BadScenario> {
+pub(crate) fn check_latency(name: &str, latency: &Latency) -> Result<(), BadScenario> {
     let (least, most) = match latency {
         Latency::Constant(span) => (*span, *span),
         Latency::Uniform { min, max } => (*min, *max),
@@ -422,7 +424,7 @@ pub(super) fn check_latency(name: &str, latency: &Latency) -> Result<(), BadScen
     Ok(())
 }
 
-pub(super) fn within<T: PartialOrd + fmt::Display>(
+pub(crate) fn within<T: PartialOrd + fmt::Display>(
     name: &str,
     value: T,
     least: T,
