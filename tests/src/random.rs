@@ -104,11 +104,11 @@ impl Random {
             entry.rank = self.below(3) as u32;
         }
         // Sometimes give an entry the same instant as the previous one.
-        for place in 1..scenario.script.len() {
+        for index in 1..scenario.script.len() {
             if self.one_in(8) {
-                let (at, rank) = (scenario.script[place - 1].at, scenario.script[place - 1].rank);
-                (scenario.script[place].at, scenario.script[place].rank) = (at, rank);
-                unbound(&mut scenario.script[place]);
+                let (at, rank) = (scenario.script[index - 1].at, scenario.script[index - 1].rank);
+                (scenario.script[index].at, scenario.script[index].rank) = (at, rank);
+                unbound(&mut scenario.script[index]);
             }
         }
         self.reorder(&mut scenario.script);
@@ -199,8 +199,8 @@ impl Random {
         let count = self.between(2, 3) as usize;
         let mut groups = vec![Vec::new(); count];
         for &node in nodes {
-            let place = self.below(count as u64 + 1) as usize;
-            if let Some(group) = groups.get_mut(place) {
+            let index = self.below(count as u64 + 1) as usize;
+            if let Some(group) = groups.get_mut(index) {
                 group.push(node);
             }
         }

@@ -52,7 +52,7 @@ fn recorded_after(earlier: &[String], session: &dyn Session, now: Key) -> RunHis
     // The time at which each client's latest operation ended.
     let mut free: BTreeMap<NodeId, Key> = BTreeMap::new();
     let mut ends = Vec::new();
-    for (place, call) in calls.iter().enumerate() {
+    for (index, call) in calls.iter().enumerate() {
         let free = free.entry(call.id.client).or_insert(call.invoked);
         let began = match call.ended {
             // A call normally waits for the client's earlier calls to end. If it ended before them, it cannot have
@@ -65,8 +65,8 @@ fn recorded_after(earlier: &[String], session: &dyn Session, now: Key) -> RunHis
             continue;
         }
         // At equal times, sort a call's start before its end, and its end before the next call's start.
-        ends.push((began, place, Side::Begins));
-        ends.extend(call.ended.map(|key| (key, place, Side::Ends)));
+        ends.push((began, index, Side::Begins));
+        ends.extend(call.ended.map(|key| (key, index, Side::Ends)));
     }
     ends.sort_unstable();
     let mut run = RunHistory::default();
@@ -79,15 +79,15 @@ fn recorded_after(earlier: &[String], session: &dyn Session, now: Key) -> RunHis
         run.asked.push(Ns::ZERO);
     }
     let mut places = vec![0; calls.len()];
-    for (at, &(key, place, side)) in (earlier.len()..).zip(&ends) {
+    for (at, &(key, index, side)) in (earlier.len()..).zip(&ends) {
         run.history.times.push(Some(key.at.0));
-        let Call { id, invoked, typed, .. } = &calls[place];
+        let Call { id, invoked, typed, .. } = &calls[index];
         if side == Side::Ends {
-            let operation = &mut run.history.operations[places[place]];
+            let operation = &mut run.history.operations[places[index]];
             operation.ended = (operation.outcome != OpStatus::Unknown).then_some(at as u32);
             continue;
         }
-        places[place] = run.history.operations.len();
+        places[index] = run.history.operations.len();
         let name = session.scenario().names.get(&id.client).filter(|_| session.trace().is_sketch());
         let process = process(&mut run.history.processes, name.unwrap_or(&id.client.to_string()));
         run.history.operations.push(operation(at as u32, process, typed));
@@ -139,11 +139,11 @@ fn touches_data(request: &Request) -> bool {
 }
 
 fn process(known: &mut Vec<EcoString>, name: &str) -> u32 {
-    let place = known.iter().position(|other| other == name).unwrap_or_else(|| {
+    let index = known.iter().position(|other| other == name).unwrap_or_else(|| {
         known.push(name.into());
         known.len() - 1
     });
-    place as u32
+    index as u32
 }
 
 fn operation(at: u32, process: u32, call: &TypedCall) -> Operation {

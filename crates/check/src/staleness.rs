@@ -32,9 +32,9 @@ pub fn ages(history: &History) -> Vec<ReadAge> {
             writes.entry(operation.key.as_ref()).or_default().push(operation);
         }
     }
-    let time = |place: u32| history.times.get(place as usize).copied().flatten();
+    let time = |index: u32| history.times.get(index as usize).copied().flatten();
     let mut ages = Vec::new();
-    for (place, read) in history.operations.iter().enumerate() {
+    for (index, read) in history.operations.iter().enumerate() {
         if !matches!(&*read.f, "read" | "get") || read.outcome != OpStatus::Ok {
             continue;
         }
@@ -48,7 +48,7 @@ pub fn ages(history: &History) -> Vec<ReadAge> {
         let last = known().filter_map(|write| write.ended).max();
         let after =
             last.and_then(time).zip(time(read.began)).map(|(ended, began)| began.saturating_sub(ended));
-        ages.push(ReadAge { read: place as u32, versions: newer.count() as u32, after });
+        ages.push(ReadAge { read: index as u32, versions: newer.count() as u32, after });
     }
     ages
 }

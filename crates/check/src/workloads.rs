@@ -51,8 +51,8 @@ fn by_key(
     rule: impl Fn(&History) -> Result<Verdict, BadHistory>,
 ) -> Result<Verdict, BadHistory> {
     let mut keys: BTreeMap<Option<&str>, Vec<u32>> = BTreeMap::new();
-    for (operation, place) in history.operations.iter().zip(0..) {
-        keys.entry(operation.key.as_deref()).or_default().push(place);
+    for (operation, index) in history.operations.iter().zip(0..) {
+        keys.entry(operation.key.as_deref()).or_default().push(index);
     }
     if keys.len() < 2 || keys.contains_key(&None) {
         return rule(history);
@@ -60,10 +60,10 @@ fn by_key(
     let mut part = History { processes: history.processes.clone(), ..History::default() };
     let mut verdict = Verdict::Holds(Vec::new());
     for places in keys.values() {
-        part.operations = places.iter().map(|&place| history.operations[place as usize].clone()).collect();
+        part.operations = places.iter().map(|&index| history.operations[index as usize].clone()).collect();
         match rule(&part)? {
             Verdict::Violated(mut evidence) => {
-                evidence.operations.iter_mut().for_each(|place| *place = places[*place as usize]);
+                evidence.operations.iter_mut().for_each(|index| *index = places[*index as usize]);
                 return Ok(Verdict::Violated(evidence));
             }
             unknown @ Verdict::Unknown(_) if verdict.holds().is_some() => verdict = unknown,

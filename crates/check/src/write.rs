@@ -36,10 +36,10 @@ pub fn named_json_lines(history: &History, to: &mut dyn io::Write) -> io::Result
 
 fn write_lines(history: &History, name: &dyn Fn(usize) -> Value, to: &mut dyn io::Write) -> io::Result<()> {
     let mut events = vec![Event::None; history.times.len()];
-    for (place, operation) in history.operations.iter().enumerate() {
-        events[operation.began as usize] = Event::Begins(place);
+    for (position, operation) in history.operations.iter().enumerate() {
+        events[operation.began as usize] = Event::Begins(position);
         if let Some(ended) = operation.ended {
-            events[ended as usize] = Event::Ends(place);
+            events[ended as usize] = Event::Ends(position);
         }
     }
     let clients = history.processes.len();
@@ -48,28 +48,32 @@ fn write_lines(history: &History, name: &dyn Fn(usize) -> Value, to: &mut dyn io
     let mut open = vec![None; clients];
     let mut begun = vec![0; history.operations.len()];
     for (event, (at, &time)) in events.into_iter().zip(history.times.iter().enumerate()) {
-        let (index, place, kind, value) = match event {
+        let (index, position, kind, value) = match event {
             Event::None => continue,
-            Event::Begins(place) => {
-                let operation = &history.operations[place];
+            Event::Begins(position) => {
+                let operation = &history.operations[position];
                 let client = operation.process as usize;
-                if open[client].replace(place).is_some() {
+                if open[client].replace(position).is_some() {
                     numbers[client] += clients;
                 }
-                begun[place] = numbers[client];
-                (operation.index, place, "invoke", &operation.asked)
+                begun[position] = numbers[client];
+                (operation.index, position, "invoke", &operation.asked)
             }
-            Event::Ends(place) => {
-                let operation = &history.operations[place];
-                open[operation.process as usize].take_if(|open| *open == place);
+            Event::Ends(position) => {
+                let operation = &history.operations[position];
+                open[operation.process as usize].take_if(|open| *open == position);
                 let (kind, value) = match operation.outcome {
                     OpStatus::Fail => ("fail", &operation.asked),
                     _ => ("ok", &operation.told),
                 };
-                (at as u64, place, kind, value)
+                (at as u64, position, kind, value)
             }
         };
-        writeln!(to, "{}", line(index, &name(begun[place]), kind, &history.operations[place], value, time))?;
+        writeln!(
+            to,
+            "{}",
+            line(index, &name(begun[position]), kind, &history.operations[position], value, time)
+        )?;
     }
     Ok(())
 }

@@ -70,9 +70,9 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
     for (of, operation) in history.operations.iter().enumerate() {
         let lane = operation.process;
         let mut put = |at: u32, words: String| {
-            let place = at as usize;
-            if let Some(call) = calls.get_mut(place) {
-                *call = Some(Point { lane, at: history.times[place], words, of, lasts: true });
+            let index = at as usize;
+            if let Some(call) = calls.get_mut(index) {
+                *call = Some(Point { lane, at: history.times[index], words, of, lasts: true });
             }
         };
         put(operation.began, call(operation));
@@ -86,8 +86,8 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
         let over = format!("{} is over", fault.what.split(' ').next().unwrap_or_default());
         let ends = ends.into_iter().chain([(fault.ended, &over, fault.times[1])]);
         let is_at_once = fault.ended == Some(fault.began) && fault.times[0] == fault.times[1];
-        for (place, words, at) in ends.take(if is_at_once { 1 } else { 2 }) {
-            if let Some(list) = place.and_then(|place| done.get_mut(place as usize)) {
+        for (index, words, at) in ends.take(if is_at_once { 1 } else { 2 }) {
+            if let Some(list) = index.and_then(|index| done.get_mut(index as usize)) {
                 list.push(Point { lane, at, words: words.clone(), of, lasts: !is_at_once });
             }
         }
@@ -113,12 +113,12 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
 fn spans(points: &[Point]) -> Vec<Span> {
     let mut spans: Vec<Span> = Vec::new();
     let mut known: BTreeMap<usize, usize> = BTreeMap::new();
-    for (point, place) in points.iter().zip(0..).filter(|(point, _)| point.lasts) {
+    for (point, index) in points.iter().zip(0..).filter(|(point, _)| point.lasts) {
         match known.get(&point.of) {
-            Some(&span) => spans[span].1 = Some(place),
+            Some(&span) => spans[span].1 = Some(index),
             None => {
                 known.insert(point.of, spans.len());
-                spans.push((place, None));
+                spans.push((index, None));
             }
         }
     }

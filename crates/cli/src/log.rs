@@ -236,7 +236,7 @@ pub(crate) fn decoded(bytes: Vec<u8>) -> io::Result<Text<'static>> {
 fn find_execution(executions: &[Recorded], wanted: Option<&str>) -> Result<usize, Failure> {
     let Some(wanted) = wanted else { return Ok(0) };
     let named = executions.iter().position(|execution| execution.name.as_deref() == Some(wanted));
-    let numbered = || wanted.parse::<usize>().ok()?.checked_sub(1).filter(|&place| place < executions.len());
+    let numbered = || wanted.parse::<usize>().ok()?.checked_sub(1).filter(|&index| index < executions.len());
     named
         .or_else(numbered)
         .map_or_else(|| Failure::bad(format!("--execution {wanted}: there are {}", names(executions))), Ok)

@@ -121,14 +121,14 @@ pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[ClientEvent<
         }) as u32
     };
     let mut orders = Orders::default();
-    history.iter().zip(0..).position(|(seen, place)| match seen {
+    history.iter().zip(0..).position(|(seen, index)| match seen {
         ClientEvent::Called(client, _) => {
-            orders.called(*client, (*client, place));
+            orders.called(*client, (*client, index));
             false
         }
         ClientEvent::Answered(client, ret) => {
             let ret = number(ret.clone());
-            !orders.answered(*client, ret, &mut |contents, (_, place)| match &history[place as usize] {
+            !orders.answered(*client, ret, &mut |contents, (_, index)| match &history[index as usize] {
                 ClientEvent::Called(_, op) => number(object(contents, op)),
                 ClientEvent::Answered(..) => ret,
             })

@@ -92,7 +92,7 @@ fn play(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Opt
     let (mut now, mut batch, mut moves) = (initial.swap_remove(found.start), Batch::default(), Vec::new());
     for deed in deeds {
         space.successors(&now, &mut batch);
-        let next = (0..batch.len()).map(|place| batch.get(place));
+        let next = (0..batch.len()).map(|index| batch.get(index));
         let mut next = next.filter(|&(state, led)| space.choice(led) == *deed && space.is_within(state));
         let Some((state, led)) = next.next() else { continue };
         moves.push(led);
@@ -104,14 +104,14 @@ fn play(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Opt
         }
     }
     space.successors(&now, &mut batch);
-    let is_stuck = (0..batch.len()).all(|place| batch.get(place).0 == now) && !space.may_end(&now);
+    let is_stuck = (0..batch.len()).all(|index| batch.get(index).0 == now) && !space.may_end(&now);
     (found.property == NEVER_STUCK && is_stuck).then(|| (moves, found.text.clone()))
 }
 
 /// The node and the messages that an action affects.
 struct Footprint {
     /// The index of the affected node. `None` means no node if `is_of_message` is set, and all nodes otherwise.
-    place: Option<usize>,
+    index: Option<usize>,
     /// Whether the action affects only messages.
     is_of_message: bool,
     /// The messages that the action consumes or sends.
@@ -125,7 +125,7 @@ impl Footprint {
             Intervention::Lie(_, lie) => Some(lie),
             _ => None,
         };
-        let (place, message) = match led.deed {
+        let (index, message) = match led.deed {
             Intervention::Deliver(message) => {
                 (Some(usize::from(space.tables.ends(message).1)), Some(message))
             }
@@ -144,14 +144,14 @@ impl Footprint {
         messages.extend(led.outcome.into_iter().flat_map(|outcome| space.tables.sends(outcome)));
         let is_of_message =
             matches!(led.deed, Intervention::Drop(_) | Intervention::Duplicate(_) | Intervention::Lie(..));
-        Footprint { place, is_of_message, messages }
+        Footprint { index, is_of_message, messages }
     }
 
     fn meets(&self, other: &Footprint) -> bool {
-        let is_of_all = |touched: &Footprint| touched.place.is_none() && !touched.is_of_message;
+        let is_of_all = |touched: &Footprint| touched.index.is_none() && !touched.is_of_message;
         is_of_all(self)
             || is_of_all(other)
-            || (self.place.is_some() && self.place == other.place)
+            || (self.index.is_some() && self.index == other.index)
             || self.messages.iter().any(|message| other.messages.contains(message))
     }
 }

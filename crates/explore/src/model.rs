@@ -51,7 +51,7 @@ impl StepEffects {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Step {
     /// The index of the node.
-    pub place: usize,
+    pub index: usize,
     /// The node's state before the step.
     pub local: u32,
     pub input: Input,
@@ -75,7 +75,7 @@ pub(crate) trait Model: Any + Send + Sync {
     fn first_local(
         &mut self,
         tables: &mut Tables,
-        place: usize,
+        index: usize,
         ticks: Option<Ns>,
         is_synchronous: bool,
     ) -> u32;
@@ -91,11 +91,11 @@ pub(crate) trait Model: Any + Send + Sync {
     fn step(&mut self, tables: &mut Tables, step: Step, answers: Answers) -> StepEffects;
 
     /// Applies a crash or a clock tick, which runs no handler. Returns the node's new state.
-    fn befall(&mut self, tables: &mut Tables, place: usize, local: u32, what: Input) -> u32;
+    fn befall(&mut self, tables: &mut Tables, index: usize, local: u32, what: Input) -> u32;
 
-    fn takes(&self, place: usize, local: u32, envelope: u32) -> bool;
+    fn takes(&self, index: usize, local: u32, envelope: u32) -> bool;
 
-    fn may_arrive(&self, place: usize, local: u32, envelope: u32) -> bool;
+    fn may_arrive(&self, index: usize, local: u32, envelope: u32) -> bool;
 
     /// Returns whether messages to this node are delivered within the sending step.
     fn sees_at_once(&self, node: NodeId) -> bool;

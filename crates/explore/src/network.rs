@@ -8,26 +8,26 @@ impl Network {
     /// Inserts a message into the in-flight list, which starts at `state[fixed]`.
     pub(crate) fn add(self, state: &mut Vec<u32>, fixed: usize, message: u32, tables: &Tables) {
         let list = &state[fixed..];
-        let place = match self {
+        let index = match self {
             Network::Fifo => {
                 let link = tables.link(message);
                 list.partition_point(|&other| tables.link(other) <= link)
             }
             _ => list.partition_point(|&other| other < message),
         };
-        let is_there = matches!(self, Network::Set | Network::InboxSet) && list.get(place) == Some(&message);
+        let is_there = matches!(self, Network::Set | Network::InboxSet) && list.get(index) == Some(&message);
         if !is_there {
-            state.insert(fixed + place, message);
+            state.insert(fixed + index, message);
         }
     }
 
-    /// Returns whether the message at index `place` may arrive next. Of identical messages, only the first qualifies.
+    /// Returns whether the message at index `index` may arrive next. Of identical messages, only the first qualifies.
     #[inline(always)]
-    pub(crate) fn is_next(self, list: &[u32], place: usize, tables: &Tables) -> bool {
-        let Some(before) = place.checked_sub(1) else { return true };
+    pub(crate) fn is_next(self, list: &[u32], index: usize, tables: &Tables) -> bool {
+        let Some(before) = index.checked_sub(1) else { return true };
         match self {
-            Network::Fifo => tables.link(list[before]) != tables.link(list[place]),
-            _ => list[before] != list[place],
+            Network::Fifo => tables.link(list[before]) != tables.link(list[index]),
+            _ => list[before] != list[index],
         }
     }
 

@@ -122,9 +122,9 @@ impl<'a> ScenarioBuilder<'a> {
 
     fn build(mut self, found: &Counterexample) -> Result<Scenario, ReplayError> {
         self.see_at_once()?;
-        for (place, choice) in found.path.iter().enumerate() {
+        for (index, choice) in found.path.iter().enumerate() {
             self.now = Ns((self.now.0 / self.step.0 + 1) * self.step.0);
-            let comes_again = found.path[place + 1..].iter().any(|later| later.deed == choice.deed);
+            let comes_again = found.path[index + 1..].iter().any(|later| later.deed == choice.deed);
             self.step(choice, comes_again)?;
             self.see_at_once()?;
         }
@@ -204,7 +204,7 @@ impl<'a> ScenarioBuilder<'a> {
             }
             Intervention::Fire(node, timer) => Action::Fire { timer: self.timer(node, timer)? },
             Intervention::Call(client, number) => {
-                let op = self.space.model.op_words(self.space.tables.op_place(client.number(), number));
+                let op = self.space.model.op_words(self.space.tables.op_index(client.number(), number));
                 let action = Action::Op { client, op, node: None };
                 let id = self.space.tables.entry_of(client, number);
                 self.scenario.script.push(Entry { id, at: self.now, rank: 0, action });

@@ -161,10 +161,10 @@ impl Tables {
         milestones.retain(|(milestone, _)| self.watched.has(milestone.property));
         milestones.sort_unstable();
         let mut reached = Vec::new();
-        for (milestone, place) in milestones {
+        for (milestone, index) in milestones {
             let (milestone, is_new) = self.milestones.number(milestone);
             if is_new {
-                self.milestone_source.push((number, place));
+                self.milestone_source.push((number, index));
             }
             reached.push(milestone);
         }
@@ -176,8 +176,8 @@ impl Tables {
         self.reached.push(reached);
     }
 
-    pub fn sees_at_once(&self, place: usize) -> bool {
-        self.at_once >> place & 1 == 1
+    pub fn sees_at_once(&self, index: usize) -> bool {
+        self.at_once >> index & 1 == 1
     }
 
     pub fn about(&self, local: u32) -> LocalInfo {
@@ -238,9 +238,9 @@ impl Tables {
     }
 
     pub fn keep_outcome(&mut self, outcome: Transition, sends: Vec<u32>, picks: &[u64], returned: Vec<u32>) {
-        let sets_out = |(place, message): (usize, &u32)| {
+        let sets_out = |(index, message): (usize, &u32)| {
             let to = usize::from(self.ends(*message).1);
-            to < self.nodes.len() && !self.sees_at_once(to) && !sends[..place].contains(message)
+            to < self.nodes.len() && !self.sees_at_once(to) && !sends[..index].contains(message)
         };
         let is_plain = outcome.crash_after.is_none() && sends.iter().enumerate().all(sets_out);
         self.outcomes.push(Transition { is_plain, ..outcome });
@@ -286,7 +286,7 @@ impl Tables {
     }
 
     /// Returns the index of a client's operation in the list of all clients' operations.
-    pub fn op_place(&self, client: u16, number: u32) -> usize {
+    pub fn op_index(&self, client: u16, number: u32) -> usize {
         self.calls[..usize::from(client)].iter().sum::<usize>() + number as usize
     }
 

@@ -151,10 +151,10 @@ impl<P: Explored> Typed<P> {
         world
     }
 
-    fn number_local(&mut self, tables: &mut Tables, place: usize, local: Local<P>) -> u32 {
-        let item = (place as u16, local);
+    fn number_local(&mut self, tables: &mut Tables, index: usize, local: Local<P>) -> u32 {
+        let item = (index as u16, local);
         // Mix the bits here, once, so that a system state's fingerprint can be a plain sum.
-        let print = scattered(print_of(&item) ^ place as u64);
+        let print = scattered(print_of(&item) ^ index as u64);
         let (number, is_new) = number_of(&mut tables.locals, &mut self.locals, item, print);
         if is_new {
             self.describe(tables, number);
@@ -163,8 +163,8 @@ impl<P: Explored> Typed<P> {
     }
 
     fn describe(&mut self, tables: &mut Tables, number: u32) {
-        let (place, local) = &self.locals[number as usize];
-        let (protocol, me) = (&self.protocol, self.nodes.at(usize::from(*place)));
+        let (index, local) = &self.locals[number as usize];
+        let (protocol, me) = (&self.protocol, self.nodes.at(usize::from(*index)));
         let milestones = protocol.milestones(me, local);
         let counts = self.singled_out.unwrap_or(me) == me;
         let mut timers = Vec::new();
@@ -215,13 +215,13 @@ impl<P: Explored> Model for Typed<P> {
     fn first_local(
         &mut self,
         tables: &mut Tables,
-        place: usize,
+        index: usize,
         ticks: Option<Ns>,
         is_synchronous: bool,
     ) -> u32 {
-        let mut local = Local::new(&self.protocol, self.nodes.at(place));
+        let mut local = Local::new(&self.protocol, self.nodes.at(index));
         (local.ticks, local.is_synchronous) = (ticks, is_synchronous);
-        self.number_local(tables, place, local)
+        self.number_local(tables, index, local)
     }
 
     fn single_out(&mut self, node: NodeId) {
@@ -237,8 +237,8 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn local_in(&mut self, tables: &mut Tables, run: &dyn Session, node: NodeId) -> Option<u32> {
-        let place = self.nodes.index(node)?;
-        Some(self.number_local(tables, place, typed::<P>(run).local(node)?))
+        let index = self.nodes.index(node)?;
+        Some(self.number_local(tables, index, typed::<P>(run).local(node)?))
     }
 
     fn envelope_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32> {
@@ -246,7 +246,7 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn step(&mut self, tables: &mut Tables, wanted: Step, answers: Answers) -> StepEffects {
-        let me = self.nodes.at(wanted.place);
+        let me = self.nodes.at(wanted.index);
         let mut local = self.local(wanted.local).clone();
         let trigger = match wanted.input {
             // Only `Boot` occurs here: crashes and ticks go through `befall`.
@@ -258,7 +258,7 @@ impl<P: Explored> Model for Typed<P> {
             Input::Timer(number) => Trigger::Timer(&self.timers[number as usize]),
             Input::Op(number) => Trigger::Op {
                 id: OpId { client: me, source: OpSource::Entry(tables.entry_of(me, number)) },
-                op: &self.ops[tables.op_place(me.number(), number)],
+                op: &self.ops[tables.op_index(me.number(), number)],
             },
         };
         let done = step(&self.protocol, self.nodes, me, &mut local, trigger, answers, wanted.crash_after);
@@ -278,11 +278,11 @@ impl<P: Explored> Model for Typed<P> {
                 _ => {}
             }
         }
-        stepped.local = self.number_local(tables, wanted.place, local);
+        stepped.local = self.number_local(tables, wanted.index, local);
         stepped
     }
 
-    fn befall(&mut self, tables: &mut Tables, place: usize, local: u32, what: Input) -> u32 {
+    fn befall(&mut self, tables: &mut Tables, index: usize, local: u32, what: Input) -> u32 {
         let mut local = self.local(local).clone();
         match what {
             Input::Tick => local.tick(),
@@ -291,15 +291,15 @@ impl<P: Explored> Model for Typed<P> {
         if what == Input::Amnesia {
             local.stable = P::Stable::default();
         }
-        self.number_local(tables, place, local)
+        self.number_local(tables, index, local)
     }
 
-    fn takes(&self, place: usize, local: u32, envelope: u32) -> bool {
-        self.protocol.takes(self.nodes.at(place), self.local(local), &self.envelope(envelope).msg)
+    fn takes(&self, index: usize, local: u32, envelope: u32) -> bool {
+        self.protocol.takes(self.nodes.at(index), self.local(local), &self.envelope(envelope).msg)
     }
 
-    fn may_arrive(&self, place: usize, local: u32, envelope: u32) -> bool {
-        let (me, local, msg) = (self.nodes.at(place), self.local(local), &self.envelope(envelope).msg);
+    fn may_arrive(&self, index: usize, local: u32, envelope: u32) -> bool {
+        let (me, local, msg) = (self.nodes.at(index), self.local(local), &self.envelope(envelope).msg);
         self.narrowed.is_none_or(|narrowed| (narrowed.arrives)(&self.protocol, me, local, msg))
     }
 
@@ -368,9 +368,9 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn renamed_local(&mut self, tables: &mut Tables, local: u32, names: &Names<'_>) -> u32 {
-        let (place, local) = &self.locals[local as usize];
-        let place = usize::from(*place);
-        let there = self.nodes.index(names(self.nodes.at(place))).unwrap_or(place);
+        let (index, local) = &self.locals[local as usize];
+        let index = usize::from(*index);
+        let there = self.nodes.index(names(self.nodes.at(index))).unwrap_or(index);
         let renamed = self.protocol.renamed(local, names);
         self.number_local(tables, there, renamed)
     }
@@ -382,15 +382,15 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>) {
-        let (place, local) = &self.locals[local as usize];
+        let (index, local) = &self.locals[local as usize];
         let view =
             local.state.as_ref().map(|state| Parts::pictures(&self.protocol).view(state, &local.stable));
-        (usize::from(*place), fields_of(view))
+        (usize::from(*index), fields_of(view))
     }
 
     fn milestone(&self, local: u32, which: u32) -> Option<Milestone> {
-        let (place, local) = &self.locals[local as usize];
-        nth(self.protocol.milestones(self.nodes.at(usize::from(*place)), local), which)
+        let (index, local) = &self.locals[local as usize];
+        nth(self.protocol.milestones(self.nodes.at(usize::from(*index)), local), which)
     }
 
     fn envelope_words(&self, envelope: u32) -> (NodeId, NodeId, String) {

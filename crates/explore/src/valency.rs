@@ -145,8 +145,8 @@ impl Game {
             is_deep = !is_deep;
             let Some(state) = (if is_deep { next.pop_back() } else { next.pop_front() }) else { break };
             space.successors(&state, &mut batch);
-            for place in 0..batch.len() {
-                let successor = batch.get(place).0;
+            for index in 0..batch.len() {
+                let successor = batch.get(index).0;
                 let print = space.print(successor);
                 if !space.is_within(successor) || !met.insert(print) {
                     continue;
@@ -204,7 +204,7 @@ impl Game {
     ) -> Stop {
         let mut batch = Batch::default();
         space.successors(&state, &mut batch);
-        let now: Vec<Intervention> = (0..batch.len()).map(|place| batch.get(place).1.deed).collect();
+        let now: Vec<Intervention> = (0..batch.len()).map(|index| batch.get(index).1.deed).collect();
         let old = before.iter().copied().filter(|deed| Some(*deed) != done && now.contains(deed));
         let mut waiting: Vec<Intervention> = old.collect();
         for deed in now {
@@ -225,9 +225,9 @@ impl Game {
         // The states reached without `event`, each with its parent's index and the choice taken.
         let mut met: Vec<(Stop, Option<(usize, Choice)>)> = vec![(from.clone(), None)];
         let mut prints = BTreeSet::from([space.print(&from.state)]);
-        let (mut place, mut batch) = (0, Batch::default());
-        while place < met.len() && met.len() < self.limit {
-            let here = met[place].0.clone();
+        let (mut index, mut batch) = (0, Batch::default());
+        while index < met.len() && met.len() < self.limit {
+            let here = met[index].0.clone();
             space.successors(&here.state, &mut batch);
             let moves: Vec<_> = (0..batch.len()).map(|choice| batch.get(choice)).collect();
             let moves: Vec<_> = moves.into_iter().map(|(state, led)| (state.to_vec(), led)).collect();
@@ -236,7 +236,7 @@ impl Game {
                     let choice = space.choice(*led);
                     let last = Self::stop(space, state.clone(), &here.waiting, Some(event));
                     let mut way = vec![(choice, last)];
-                    let mut back = place;
+                    let mut back = index;
                     while let Some((before, choice)) = &met[back].1 {
                         way.push((choice.clone(), met[back].0.clone()));
                         back = *before;
@@ -249,10 +249,10 @@ impl Game {
                 if led.deed != event && prints.insert(space.print(&state)) {
                     let choice = space.choice(led);
                     let stop = Self::stop(space, state, &here.waiting, Some(led.deed));
-                    met.push((stop, Some((place, choice))));
+                    met.push((stop, Some((index, choice))));
                 }
             }
-            place += 1;
+            index += 1;
         }
         let words = space.words(event);
         Err(AdversaryStuck(format!(

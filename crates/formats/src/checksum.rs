@@ -76,7 +76,7 @@ impl Seal {
         let trace = session.trace();
         let events = u32::try_from(trace.count_until(at)).unwrap_or(u32::MAX);
         let marks = MARKS.min(events as usize);
-        let places = (1..=marks).filter_map(|mark| place(events, marks, mark).checked_sub(1));
+        let places = (1..=marks).filter_map(|mark| index_of(events, marks, mark).checked_sub(1));
         let moments = places.filter_map(|last| event_and_key_at(trace, last)).map(|(_, key)| key).chain([at]);
         let mut hashes = hashes(session, &moments.collect::<Vec<Key>>());
         let hash = hashes
@@ -106,9 +106,9 @@ impl Seal {
         // Marks match before the divergence and differ after it, so binary search finds it.
         let marks: Vec<usize> = (1..=self.marks.len()).collect();
         let agreeing = marks.partition_point(|&mark| {
-            mark_of(session, place(self.events, self.marks.len(), mark)) == Some(self.marks[mark - 1])
+            mark_of(session, index_of(self.events, self.marks.len(), mark)) == Some(self.marks[mark - 1])
         });
-        let same = if agreeing == 0 { 0 } else { place(self.events, self.marks.len(), agreeing) };
+        let same = if agreeing == 0 { 0 } else { index_of(self.events, self.marks.len(), agreeing) };
         match event_and_key_at(trace, same).filter(|&(_, key)| key <= self.at) {
             Some((event, key)) => SealVerdict::DiffersFrom(event, key.at),
             None => SealVerdict::DiffersAfter(
@@ -146,7 +146,7 @@ fn hashes(session: &dyn Session, moments: &[Key]) -> Vec<[u8; 32]> {
 }
 
 /// The number of events that a mark covers. `mark` counts from 1.
-fn place(events: u32, marks: usize, mark: usize) -> usize {
+fn index_of(events: u32, marks: usize, mark: usize) -> usize {
     (u64::from(events) * mark as u64 / marks as u64) as usize
 }
 
@@ -156,8 +156,8 @@ fn mark_of(session: &dyn Session, events: usize) -> Option<[u8; 2]> {
     Some([first, second])
 }
 
-fn event_and_key_at(trace: &Trace, place: usize) -> Option<(EventId, Key)> {
-    let event = *trace.order().get(place)?;
+fn event_and_key_at(trace: &Trace, index: usize) -> Option<(EventId, Key)> {
+    let event = *trace.order().get(index)?;
     Some((event, trace.event(event)?.key))
 }
 

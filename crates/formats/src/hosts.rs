@@ -39,7 +39,7 @@ impl Hosts {
     }
 
     pub(crate) fn name(&self, node: NodeId) -> &str {
-        self.nodes.index(node).and_then(|place| self.names.get(place)).map_or("", String::as_str)
+        self.nodes.index(node).and_then(|index| self.names.get(index)).map_or("", String::as_str)
     }
 
     pub(crate) fn names(&self) -> &[String] {

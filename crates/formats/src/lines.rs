@@ -100,8 +100,8 @@ pub(crate) fn label(session: &dyn Session, id: EventId, event: &EventRecord) -> 
     match event.cause {
         Cause::Message(id) => session.written_label(id),
         Cause::Timer(seq) => session.simulation().timer(TimerId { node, seq }),
-        Cause::Op(place) => {
-            let op = session.trace().lane(node).and_then(|lane| lane.ops.get(place as usize));
+        Cause::Op(index) => {
+            let op = session.trace().lane(node).and_then(|lane| lane.ops.get(index as usize));
             op.and_then(|op| session.op(op.id)).map(|(request, _)| request)
         }
         _ => None,

@@ -145,7 +145,7 @@ impl Reached {
             Some(other) if link.from <= other.from + MAX_REPLACEMENT_DELAY => *other = link,
             Some(_) => {}
             None if count < MAX_RUNS_PER_SITUATION => self.links.push(link),
-            None => self.links[dice.place(count)] = link,
+            None => self.links[dice.index_of(count)] = link,
         }
     }
 }
@@ -360,11 +360,11 @@ impl Block {
             (factor << 20) / (reached.visits + 10)
         };
         let mut left = dice.between(0, self.reached.iter().map(weight).sum::<u64>().checked_sub(1)?);
-        let place = self
+        let index = self
             .reached
             .iter()
             .position(|one| left.checked_sub(weight(one)).map(|rest| left = rest).is_none())?;
-        let reached = self.reached.values_mut().nth(place)?;
+        let reached = self.reached.values_mut().nth(index)?;
         reached.visits += 1;
         let mut link = dice.pick(&reached.links)?.clone();
         link.mix.draw_kinds(dice);

@@ -16,7 +16,7 @@ impl Dice {
     }
 
     /// Returns a random index below `length`, or 0 if `length` is 0.
-    pub fn place(&mut self, length: usize) -> usize {
+    pub fn index_of(&mut self, length: usize) -> usize {
         self.between(0, (length as u64).saturating_sub(1)) as usize
     }
 
@@ -25,11 +25,11 @@ impl Dice {
     }
 
     pub fn pick<'a, T>(&mut self, items: &'a [T]) -> Option<&'a T> {
-        items.get(self.place(items.len()))
+        items.get(self.index_of(items.len()))
     }
 
     pub fn one_of<T: Copy, const N: usize>(&mut self, items: [T; N]) -> T {
-        items[self.place(N)]
+        items[self.index_of(N)]
     }
 
     pub fn ms(&mut self, least: u64, most: u64) -> Ns {

@@ -60,7 +60,7 @@ fn verdict(session: &dyn Session, model: &str, until: Ns) -> Result<Option<(Stri
         let report = lightcone_check::judge(history, &question).map_err(|bad| bad.text)?;
         match report.verdicts.into_iter().next() {
             Some((_, Verdict::Violated(evidence))) => {
-                let calls = evidence.operations.iter().filter_map(|&place| ids.get(place as usize));
+                let calls = evidence.operations.iter().filter_map(|&index| ids.get(index as usize));
                 return Ok(Some((evidence.text, calls.copied().collect())));
             }
             Some((_, Verdict::Unknown(why))) => return Err(why),
@@ -78,8 +78,8 @@ fn split_at_restarts(history: &mut History, ids: &[OpId], trace: &Trace) {
             let process = history.processes.len() as u32;
             history.processes.push(format!("{client} (restarted at {})", boot.at()).into());
             for call in lane.ops.iter().filter(|call| call.invoked > index) {
-                if let Some(place) = ids.iter().position(|&id| id == call.id) {
-                    history.operations[place].process = process;
+                if let Some(position) = ids.iter().position(|&id| id == call.id) {
+                    history.operations[position].process = process;
                 }
             }
         }

@@ -74,7 +74,7 @@ pub(crate) fn faults(scenario: &Scenario) -> Vec<Fault<'_>> {
         let is_message = matches!(subject, Subject::Message(_));
         let open = open.entry(subject).or_default();
         match open.first() {
-            Some(&place) if is_end || is_message => faults[place].push(entry),
+            Some(&index) if is_end || is_message => faults[index].push(entry),
             _ => {
                 open.push(faults.len());
                 faults.push(vec![entry]);

@@ -37,7 +37,7 @@ pub fn system(scenario: &Scenario) -> String {
         Some(_) => scenario.params.get(program::VALUES).and_then(|values| values.as_object()),
         None => Some(&scenario.params),
     };
-    for (place, (key, value)) in params.into_iter().flatten().enumerate() {
+    for (index, (key, value)) in params.into_iter().flatten().enumerate() {
         // Assume that a value of 1,000,000 or more is a time in nanoseconds.
         let time = value
             .as_u64()
@@ -45,7 +45,7 @@ pub fn system(scenario: &Scenario) -> String {
             .filter(|&time| time >= Ns::ms(1))
             .map(|time| time.to_string().replace(' ', ""));
         let value = time.or_else(|| value.as_str().map(str::to_owned)).unwrap_or_else(|| value.to_string());
-        text += &format!("{} {key}={value}", if place == 0 { ", with" } else { "," });
+        text += &format!("{} {key}={value}", if index == 0 { ", with" } else { "," });
     }
     text += &format!(". Messages take {}.", scenario.network.latency);
     let network = &scenario.network;

@@ -7,7 +7,7 @@ use crate::model::{Deed, Move, Start};
 use crate::play::{Player, Stuck, too_long};
 use crate::text::{Language, quoted, split_outside_brackets};
 
-/// Plays a whole text's statements. A `Stuck` names one by its place in the list, counted from 1.
+/// Plays a whole text's statements. A `Stuck` names one by its position in the list, counted from 1.
 pub(crate) fn play<'a>(
     entry: &'a ProtocolEntry,
     scenario: &Scenario,

@@ -101,26 +101,26 @@ impl<'a> Demo<'a> {
         let (endings, faults): (Vec<_>, Vec<_>) =
             self.moves.iter().enumerate().rev().partition(|(_, one)| is_ending(one) && !one.has_clauses());
 
-        faults.into_iter().chain(endings).filter_map(|(place, one)| {
+        faults.into_iter().chain(endings).filter_map(|(index, one)| {
             let mut demo = self.clone();
             match one.deed {
-                _ if one.has_clauses() => demo.moves[place] = one.plain(),
+                _ if one.has_clauses() => demo.moves[index] = one.plain(),
                 Deed::Fault(Action::HoldAll { .. }) => return None,
                 Deed::Fault(Action::Amnesia { node }) => {
-                    demo.moves[place].deed = Deed::Fault(Action::Crash { node })
+                    demo.moves[index].deed = Deed::Fault(Action::Crash { node })
                 }
                 Deed::Fault(Action::Clock { node, offset: Some(offset), .. })
                     if offset != 0 && self.starts_wrong(node) =>
                 {
-                    demo.moves[place].deed = Deed::Fault(Action::clock(node, Some(0), None));
+                    demo.moves[index].deed = Deed::Fault(Action::clock(node, Some(0), None));
                 }
-                Deed::Fault(_) | Deed::Restart(_) | Deed::Suppress { .. } => demo.remove(place),
+                Deed::Fault(_) | Deed::Restart(_) | Deed::Suppress { .. } => demo.remove(index),
                 _ => return None,
             }
 
-            let edit = demo.play(place, 0).ok()?;
+            let edit = demo.play(index, 0).ok()?;
             let shortened = if edit.obstacle.is_some() { " (ends sooner without it)" } else { "" };
-            Some((format!("{}{shortened}", self.played[place].title), edit.scenario))
+            Some((format!("{}{shortened}", self.played[index].title), edit.scenario))
         })
     }
 
@@ -226,17 +226,17 @@ impl<'a> Demo<'a> {
         unchanged: usize,
         required: usize,
     ) -> Result<(Player<'a>, Option<String>), String> {
-        self.moves.iter_mut().enumerate().for_each(|(place, one)| one.number = place + 1);
+        self.moves.iter_mut().enumerate().for_each(|(index, one)| one.number = index + 1);
         let mut obstacle = None;
         loop {
             let unchanged = unchanged.min(self.moves.len());
             match Player::play(self.entry, self.scenario.clone(), &self.moves, unchanged) {
                 Ok(player) => return Ok((player, obstacle)),
                 Err(Stuck { number, why }) if number > required.max(1) => {
-                    let place = number - 1;
-                    let line = self.language().line(&self.moves[place]);
-                    obstacle = Some(format!("move {place}, “{line}”, does not apply: {why}"));
-                    self.moves.truncate(place);
+                    let index = number - 1;
+                    let line = self.language().line(&self.moves[index]);
+                    obstacle = Some(format!("move {index}, “{line}”, does not apply: {why}"));
+                    self.moves.truncate(index);
                 }
                 Err(stuck) => return Err(stuck.why),
             }
@@ -278,15 +278,15 @@ impl<'a> Demo<'a> {
 
     /// Replaces the moves by `earlier`, which differ from the first of them at most in their last, and `one`.
     fn add_after(mut self, earlier: Vec<Move>, one: Move) -> Result<Edit, String> {
-        let place = earlier.len();
-        let replaced = self.moves[place..].iter().find(|it| !matches!(it.deed, Deed::Wait(_)));
+        let index = earlier.len();
+        let replaced = self.moves[index..].iter().find(|it| !matches!(it.deed, Deed::Wait(_)));
         let obstacle =
             replaced.map(|it| format!("your move replaces those from “{}” on", self.language().line(it)));
 
         self.moves = [earlier, vec![one]].concat();
-        let (player, _) = self.play_as_far_as_possible(place - 1, place + 1)?;
+        let (player, _) = self.play_as_far_as_possible(index - 1, index + 1)?;
         // A lost disk may have gone into an earlier crash, and then no move opens.
-        let opening = (player.made.len() > place).then(|| opening(&player));
+        let opening = (player.made.len() > index).then(|| opening(&player));
         Ok(Edit { scenario: player.scenario(), opening, obstacle })
     }
 
@@ -315,8 +315,8 @@ impl<'a> Demo<'a> {
     }
 
     fn treat(mut self, message: MsgId, treatment: Treatment) -> Result<Option<Edit>, String> {
-        let Some(place) = self.except(message, treatment)? else { return Ok(None) };
-        self.play(place, place + 1).map(Some)
+        let Some(index) = self.except(message, treatment)? else { return Ok(None) };
+        self.play(index, index + 1).map(Some)
     }
 
     /// Gives a message its treatment in the move that sends it, and returns that move's index.
@@ -329,8 +329,8 @@ impl<'a> Demo<'a> {
         let player = self.player_around(sent.key)?;
         let session = player.session();
         let has = |it: &Made| it.messages.contains(&message) || it.meanwhile.contains(&message);
-        let Some(place) = player.made.iter().rposition(has) else { return Ok(None) };
-        let made = &player.made[place];
+        let Some(index) = player.made.iter().rposition(has) else { return Ok(None) };
+        let made = &player.made[index];
         let is_meanwhile = !made.messages.contains(&message);
 
         let among = if is_meanwhile { &made.meanwhile } else { &made.messages };
@@ -338,7 +338,7 @@ impl<'a> Demo<'a> {
         let is_alike = |other: &Messages| {
             !other.to.is_empty() && Messages { to: only.to.clone(), ..other.clone() } == only
         };
-        let one = &mut self.moves[place];
+        let one = &mut self.moves[index];
         one.exceptions.retain_mut(|(other, _)| {
             !is_alike(other) || {
                 other.to.retain(|to| !only.to.contains(to));
@@ -355,7 +355,7 @@ impl<'a> Demo<'a> {
                 None => one.exceptions.push((only, treatment)),
             }
         }
-        Ok(Some(place))
+        Ok(Some(index))
     }
 
     /// Sets the fate of each of `messages` by an exception in the move that sent it, and then adds `one`.
@@ -371,14 +371,14 @@ impl<'a> Demo<'a> {
 
         let entry = self.entry;
         let mut obstacle = None;
-        if let Some(place) = self.forget_later_meanwhile(now)? {
-            let edit = self.play(place, 0)?;
+        if let Some(index) = self.forget_later_meanwhile(now)? {
+            let edit = self.play(index, 0)?;
             obstacle = edit.obstacle;
             self = Demo::of(&edit.scenario, entry)?;
         }
         for message in messages {
-            if let Some(place) = self.except(message, Treatment::Fate(fate))? {
-                let edit = self.play(place, place + 1)?;
+            if let Some(index) = self.except(message, Treatment::Fate(fate))? {
+                let edit = self.play(index, index + 1)?;
                 obstacle = edit.obstacle.or(obstacle);
                 self = Demo::of(&edit.scenario, entry)?;
             }
@@ -396,12 +396,12 @@ impl<'a> Demo<'a> {
         let is_sent = |id| trace.sender(id).and_then(|it| trace.event(it)).is_some_and(|it| it.key <= now);
 
         let mut first = None;
-        for (place, (one, made)) in self.moves.iter_mut().zip(&player.made).enumerate() {
+        for (index, (one, made)) in self.moves.iter_mut().zip(&player.made).enumerate() {
             let count = one.exceptions.len();
             one.exceptions.retain(|(which, _)| {
                 !which.is_meanwhile || made.selected(player.session(), which).any(is_sent)
             });
-            first = first.or((one.exceptions.len() < count).then_some(place));
+            first = first.or((one.exceptions.len() < count).then_some(index));
         }
         Ok(first)
     }
@@ -416,16 +416,16 @@ impl<'a> Demo<'a> {
         let whole = self.player_of(self.moves.len())?;
         let Some(event) = whole.session().trace().event(step) else { return Ok(None) };
         let player = self.player_around(event.key)?;
-        let Some(place) = player.made.iter().rposition(|it| it.steps.contains(&step)) else {
+        let Some(index) = player.made.iter().rposition(|it| it.steps.contains(&step)) else {
             return Ok(None);
         };
 
-        let steps = player.made[place].steps.iter();
+        let steps = player.made[index].steps.iter();
         let nth = steps.filter(|it| it.node == step.node && it.index <= step.index).count();
-        let crashes = &mut self.moves[place].crashes;
+        let crashes = &mut self.moves[index].crashes;
         crashes.retain(|crash| crash.node != step.node);
         crashes.push(CrashInStep { node: step.node, nth, effects });
-        self.play(place, place + 1).map(Some)
+        self.play(index, index + 1).map(Some)
     }
 
     fn toggle_reach(mut self, server: NodeId, now: Key) -> Result<Option<Edit>, String> {
@@ -435,18 +435,18 @@ impl<'a> Demo<'a> {
             return Ok(None);
         }
 
-        let place = player.made.len() - 1;
-        let reach = &mut self.moves[place].reach;
+        let index = player.made.len() - 1;
+        let reach = &mut self.moves[index].reach;
         let hears = |&node: &NodeId| reach.as_ref().is_none_or(|it| it.contains(&node)) != (node == server);
         *reach = Some(all.iter().copied().filter(hears).collect()).filter(|servers| *servers != all);
-        self.play(place, place + 1).map(Some)
+        self.play(index, index + 1).map(Some)
     }
 
     fn wait(mut self) -> Result<Option<Edit>, String> {
-        let place = self.moves.len();
-        let Some(time) = self.player_of(place)?.time_to_news()? else { return Ok(None) };
+        let index = self.moves.len();
+        let Some(time) = self.player_of(index)?.time_to_news()? else { return Ok(None) };
         self.moves.push(Move::of(Deed::Wait(Some(time))));
-        self.play(place, place + 1).map(Some)
+        self.play(index, index + 1).map(Some)
     }
 
     fn take_back(mut self, id: EntryId) -> Result<Option<Edit>, String> {
@@ -487,9 +487,9 @@ impl<'a> Demo<'a> {
 
     /// Removes a move. The next move inherits its `Start` if the next move started `Together`, or if the removed one
     /// started `Afterwards`.
-    fn remove(&mut self, place: usize) {
-        let removed = self.moves.remove(place);
-        if let Some(next) = self.moves.get_mut(place)
+    fn remove(&mut self, index: usize) {
+        let removed = self.moves.remove(index);
+        if let Some(next) = self.moves.get_mut(index)
             && (next.start == Start::Together || removed.start == Start::Afterwards)
         {
             next.start = removed.start;

@@ -114,9 +114,9 @@ pub fn write(scenario: &Scenario, entry: &ProtocolEntry) -> Result<String, Strin
     let mut text =
         if has_remarks && takes_any_text(entry) { format!("moves {VERSION}\n") } else { String::new() };
     text += &(setup::write(scenario, entry) + "\n");
-    for (place, one) in moves.iter().enumerate() {
+    for (index, one) in moves.iter().enumerate() {
         // The boot has a line only if it is in the record.
-        let line = (place >= moves.len() - count).then(|| language.line(one) + "\n");
+        let line = (index >= moves.len() - count).then(|| language.line(one) + "\n");
         let (above, below) = one.remarks.split_at(one.remarks.partition_point(play::is_opening));
         text.extend(above.iter().map(remark_line).chain(line).chain(below.iter().map(remark_line)));
     }

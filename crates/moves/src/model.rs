@@ -188,11 +188,11 @@ impl Messages {
 
     /// Whether the message `id` matches this description. `nth` is counted within `among`.
     pub fn includes(&self, session: &dyn Session, id: MsgId, among: &[MsgId]) -> bool {
-        self.describes(session, id) && self.nth.is_none_or(|nth| self.place_of(session, id, among) == nth)
+        self.describes(session, id) && self.nth.is_none_or(|nth| self.index_of(session, id, among) == nth)
     }
 
-    /// The place of `id`, counted from 1, among the described messages on its link.
-    pub fn place_of(&self, session: &dyn Session, id: MsgId, among: &[MsgId]) -> usize {
+    /// The position of `id`, counted from 1, among the described messages on its link.
+    pub fn index_of(&self, session: &dyn Session, id: MsgId, among: &[MsgId]) -> usize {
         let is_earlier = |&&other: &&MsgId| {
             other.node == id.node
                 && other < id

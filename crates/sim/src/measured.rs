@@ -204,7 +204,7 @@ impl Watch<'_> {
     pub fn begin(&mut self, id: OpId, at: Ns, written: OpOrigin<'_>) {
         let Calls { classes, of_workload, open } = self.calls;
         let class = match written {
-            OpOrigin::Workload(place) => of_workload[place],
+            OpOrigin::Workload(index) => of_workload[index],
             OpOrigin::Script(op) => classes.iter().position(|class| class == first_word(op)).unwrap_or(0),
         };
         let call = Call { id, at, class };

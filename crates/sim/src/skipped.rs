@@ -31,7 +31,7 @@ pub fn during(play: impl FnOnce()) -> Skipped {
 /// reader.
 pub(crate) fn take_from(step: &mut AnyCtx) {
     let is_whole = step.effects.len() == step.effect_count as usize;
-    let kind = |place: u32| match step.effects.get(place as usize) {
+    let kind = |index: u32| match step.effects.get(index as usize) {
         Some(Effect::Persist) => "write",
         Some(Effect::Send { .. }) => "send",
         Some(Effect::SetTimer { .. }) => "timer",

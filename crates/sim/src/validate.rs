@@ -112,9 +112,9 @@ pub(crate) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), B
     }
     shorthand::number_entries(&mut script, 1);
     let mut named = NamedEntries::default();
-    for (place, mut entry) in script.into_iter().enumerate() {
+    for (index, mut entry) in script.into_iter().enumerate() {
         let id = entry.get("id").and_then(Value::as_u64);
-        let name = id.map_or_else(|| format!("at place {}", place + 1), |id| id.to_string());
+        let name = id.map_or_else(|| format!("at position {}", index + 1), |id| id.to_string());
         let invalid = |why: String| BadScenario(format!("script entry {name} is invalid: {why}"));
         let description = Description::take(&mut entry).map_err(invalid)?;
         let entry: Entry = located::read(entry).map_err(|error| invalid(one_line_error(&error)))?;
@@ -375,8 +375,8 @@ fn check_line(
 fn check_faults(scenario: &Scenario) -> Result<(), BadScenario> {
     within("faults", scenario.faults.len(), 0, 100)?;
     let mut draws = 0u64;
-    for (fault, place) in scenario.faults.iter().zip(1..) {
-        let name = format!("faults: number {place}");
+    for (fault, index) in scenario.faults.iter().zip(1..) {
+        let name = format!("faults: number {index}");
         within(&format!("{name}: every"), fault.every, Ns::ms(1), MAX_UNTIL)?;
         let max = fault.max.unwrap_or(fault.min);
         within(&format!("{name}: max"), max, Ns::ZERO, MAX_UNTIL)?;

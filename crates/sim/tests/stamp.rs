@@ -98,19 +98,19 @@ fn interval_tree_clocks_order_exactly_as_what_is_known_does() {
         for _ in 0..10 + dice.roll(30) {
             population.step(&mut dice);
         }
-        for (place, (stamp, history)) in population.ever.iter().enumerate() {
+        for (index, (stamp, history)) in population.ever.iter().enumerate() {
             assert!(stamp.is_normal(), "{stamp} is not in normal form");
             // Compare each stamp with a random sample of all stamps, including old ones.
             for _ in 0..4 {
                 let (other, its) = &population.ever[dice.roll(population.ever.len())];
                 let is = stamp.compare(other);
-                assert_eq!(is, relation(history, its), "of seed {seed}, stamp {place}: {stamp} and {other}");
+                assert_eq!(is, relation(history, its), "of seed {seed}, stamp {index}: {stamp} and {other}");
                 compared += 1;
                 concurrent += u64::from(is == Relation::Concurrent);
             }
         }
-        for (place, (stamp, _)) in population.alive.iter().enumerate() {
-            assert!(population.alive[..place].iter().all(|(other, _)| !stamp.id().overlaps(other.id())));
+        for (index, (stamp, _)) in population.alive.iter().enumerate() {
+            assert!(population.alive[..index].iter().all(|(other, _)| !stamp.id().overlaps(other.id())));
         }
     }
     assert!(compared > 100_000 && concurrent * 10 > compared, "{concurrent} of {compared} are concurrent");

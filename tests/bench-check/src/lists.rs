@@ -69,8 +69,8 @@ pub fn history(load: Load) -> History {
             at += 1;
             continue;
         }
-        let place = random.random_range(0..open.len());
-        let (number, is_done) = &mut open[place];
+        let position = random.random_range(0..open.len());
+        let (number, is_done) = &mut open[position];
         let operation = &mut history.operations[*number];
         if !*is_done {
             for step in operation.told.as_array_mut().into_iter().flatten() {
@@ -82,15 +82,15 @@ pub fn history(load: Load) -> History {
         operation.ended = Some(at as u32);
         at += 1;
         idle.push_back(operation.process as usize);
-        open.swap_remove(place);
+        open.swap_remove(position);
     }
     history.times = vec![None; at as usize];
     history
 }
 
 fn act(data: Data, step: &mut Value, lists: &mut [(usize, Vec<Value>)], next: &mut usize) {
-    let place = step[1].as_u64().unwrap_or(0) as usize;
-    let (name, list) = &mut lists[place];
+    let index = step[1].as_u64().unwrap_or(0) as usize;
+    let (name, list) = &mut lists[index];
     step[1] = name.to_string().into();
     if step[0] == "r" {
         let last = || list.last().cloned().unwrap_or_default();

@@ -34,9 +34,9 @@ pub fn history(operations: usize, clients: usize, keys: usize, seed: u64) -> His
                     ended: None,
                 });
             }
-            Some((place, key, is_done @ false)) => {
+            Some((position, key, is_done @ false)) => {
                 *is_done = true;
-                let one = &mut history.operations[*place];
+                let one = &mut history.operations[*position];
                 let written = one.asked.as_str().unwrap_or_default();
                 match &*one.f {
                     "put" => written.clone_into(&mut held[*key]),
@@ -45,8 +45,8 @@ pub fn history(operations: usize, clients: usize, keys: usize, seed: u64) -> His
                 }
                 continue;
             }
-            Some((place, _, true)) => {
-                history.operations[*place].ended = Some(at);
+            Some((position, _, true)) => {
+                history.operations[*position].ended = Some(at);
                 open[client] = None;
             }
         }

@@ -84,27 +84,27 @@ impl<P: Explored> std::fmt::Debug for Action<P> {
 struct System<P: Explored>(Case<P>);
 
 impl<P: Explored> System<P> {
-    fn step(&self, whole: &mut Whole<P>, place: usize, told: Trigger<'_, P>) {
-        let mut local = whole.nodes[place].0.clone();
-        self.take(&mut local, place, told, &mut whole.sent);
-        whole.nodes[place] = Arc::new(State(local));
+    fn step(&self, whole: &mut Whole<P>, index: usize, told: Trigger<'_, P>) {
+        let mut local = whole.nodes[index].0.clone();
+        self.take(&mut local, index, told, &mut whole.sent);
+        whole.nodes[index] = Arc::new(State(local));
     }
 
     fn take(
         &self,
         local: &mut Local<P>,
-        place: usize,
+        index: usize,
         told: Trigger<'_, P>,
         sent: &mut HashableHashSet<Letter<P>>,
     ) {
         let nodes = self.0.nodes;
         let StepResult { effects, .. } =
-            step(&self.0.protocol, nodes, nodes.at(place), local, told, Answers::default(), None);
+            step(&self.0.protocol, nodes, nodes.at(index), local, told, Answers::default(), None);
         for effect in effects {
             if let Effect::Send { to, msg } = effect
                 && let Some(to) = nodes.index(to)
             {
-                sent.insert((place, to, Hashed::new(msg)));
+                sent.insert((index, to, Hashed::new(msg)));
             }
         }
     }
@@ -116,9 +116,9 @@ impl<P: Explored> Model for System<P> {
 
     fn init_states(&self) -> Vec<Whole<P>> {
         let mut sent = HashableHashSet::new();
-        let nodes = (0..self.0.nodes.len()).map(|place| {
-            let mut local = Local::new(&self.0.protocol, self.0.nodes.at(place));
-            self.take(&mut local, place, Trigger::Boot, &mut sent);
+        let nodes = (0..self.0.nodes.len()).map(|index| {
+            let mut local = Local::new(&self.0.protocol, self.0.nodes.at(index));
+            self.take(&mut local, index, Trigger::Boot, &mut sent);
             Arc::new(State(local))
         });
         let nodes = nodes.collect();
@@ -127,8 +127,8 @@ impl<P: Explored> Model for System<P> {
 
     fn actions(&self, whole: &Whole<P>, actions: &mut Vec<Action<P>>) {
         actions.extend(whole.sent.iter().cloned().map(Action::Deliver));
-        for (place, node) in whole.nodes.iter().enumerate() {
-            actions.extend(node.0.timers.iter().map(|timer| Action::Fire(place, timer.clone())));
+        for (index, node) in whole.nodes.iter().enumerate() {
+            actions.extend(node.0.timers.iter().map(|timer| Action::Fire(index, timer.clone())));
         }
     }
 

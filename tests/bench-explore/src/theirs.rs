@@ -126,9 +126,9 @@ impl<P: Explored> Node<P> {
             step(&*self.protocol, self.nodes, self.me(id), local, told, Answers::default(), None);
         for effect in effects {
             if let Effect::Send { to, msg } = effect
-                && let Some(place) = self.nodes.index(to)
+                && let Some(index) = self.nodes.index(to)
             {
-                out.send(Id::from(place), Hashed::new(msg));
+                out.send(Id::from(index), Hashed::new(msg));
             }
         }
         if !self.timers {
@@ -205,8 +205,8 @@ pub fn states<P: Explored>(case: Case<P>) -> u64 {
         Network::Fifo => TheirNetwork::new_ordered([]),
         _ => TheirNetwork::new_unordered_nonduplicating([]),
     };
-    let actors = (0..case.nodes.len()).map(|place| {
-        let node = case.nodes.at(place);
+    let actors = (0..case.nodes.len()).map(|index| {
+        let node = case.nodes.at(index);
         let ops = if node.is_client() { case.ops.get(usize::from(node.number())) } else { None };
         let op = ops.and_then(|ops| ops.first().cloned());
         Node { protocol: protocol.clone(), nodes: case.nodes, op, timers: case.timers }

@@ -61,18 +61,18 @@ fn main() -> Result<(), String> {
             wasms.push(wasm(script)?);
         }
     }
-    let length = |rounds: &[Vec<Figures>], place: usize| -> Vec<Figures> {
-        rounds.iter().map(|round| round[place].clone()).collect()
+    let length = |rounds: &[Vec<Figures>], index: usize| -> Vec<Figures> {
+        rounds.iter().map(|round| round[index].clone()).collect()
     };
     let (first, first_wasm) = (middle(&length(&natives, 0)), length(&wasms, 0));
-    for place in 0..LENGTHS.len() {
-        let native = length(&natives, place);
+    for index in 0..LENGTHS.len() {
+        let native = length(&natives, index);
         describe(&native[0]);
         print_row("native", &middle(&native), &first);
         if wasms.is_empty() {
             continue;
         }
-        let wasm = length(&wasms, place);
+        let wasm = length(&wasms, index);
         print_row("wasm", &middle(&wasm), &middle(&first_wasm));
         let ratios = native.iter().zip(&wasm).map(|(native, wasm)| wasm.run_ms / native.run_ms).collect();
         println!(

@@ -212,9 +212,9 @@ impl<'a> Mover<'a> {
         let trace = self.run.trace();
         let order = trace.order();
         // Multiplying by a large odd number scatters the positions over the run.
-        let place = turn.wrapping_mul(0x9E37_79B9) % (order.len() - 1);
-        let key = |place: usize| trace.event(order[place]).map_or(Key::START, |event| event.key);
-        let goals = [key(place), key(place + 1), key(place)];
+        let index = turn.wrapping_mul(0x9E37_79B9) % (order.len() - 1);
+        let key = |index: usize| trace.event(order[index]).map_or(Key::START, |event| event.key);
+        let goals = [key(index), key(index + 1), key(index)];
         let mut last = now();
         let [seek, step, back] = goals.map(|goal| {
             self.cursor.seek(self.run, goal);

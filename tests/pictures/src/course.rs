@@ -16,27 +16,27 @@ pub fn lab_pictures(id: &str, text: &str, take: &mut dyn FnMut(Picture)) {
     let scenes = Scenes::new(&lab, all());
     let steps = lab.steps.iter().enumerate();
 
-    for (place, step) in steps.filter(|(_, step)| step.look.question().is_some() || step.look.is_space_time())
+    for (index, step) in steps.filter(|(_, step)| step.look.question().is_some() || step.look.is_space_time())
     {
-        for (beat, scene) in beats(&lab, &scenes, place) {
+        for (beat, scene) in beats(&lab, &scenes, index) {
             for (size, room) in SIZES {
                 let (layout, frame) = scene.framed(match size {
                     "desk" => step.desk(),
                     "phone" => step.phone(),
                     _ => room,
                 });
-                take(Picture::of(&format!("{id}/{}/{beat}", place + 1), size, &layout, &*scene.run, &frame));
+                take(Picture::of(&format!("{id}/{}/{beat}", index + 1), size, &layout, &*scene.run, &frame));
             }
         }
     }
 }
 
 /// A step's scenes with their names. Beats that show the same picture count once.
-pub fn beats(lab: &Lab, scenes: &Scenes<'_>, place: usize) -> Vec<(String, Scene)> {
-    let step = &lab.steps[place];
+pub fn beats(lab: &Lab, scenes: &Scenes<'_>, index: usize) -> Vec<(String, Scene)> {
+    let step = &lab.steps[index];
     let pauses =
-        (0..step.pauses().len()).map(|pause| (format!("Pause{pause}"), scenes.until(place, Some(pause))));
-    let beats = step.beats().into_iter().map(|beat| (format!("{beat:?}"), scenes.at(place, beat)));
+        (0..step.pauses().len()).map(|pause| (format!("Pause{pause}"), scenes.until(index, Some(pause))));
+    let beats = step.beats().into_iter().map(|beat| (format!("{beat:?}"), scenes.at(index, beat)));
 
     let mut all: Vec<_> =
         pauses.chain(beats).map(|(name, scene)| (name, scene.expect("each beat has a scene"))).collect();

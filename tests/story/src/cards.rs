@@ -56,7 +56,7 @@ fn assert_reached(mut missing: Vec<(usize, &Line)>, mut stories: impl Iterator<I
             {
                 assert!(known.contains(mark.label.as_str()), "no line has the label {}", mark.label);
                 let card = Card::at(run, Some(event)).unwrap();
-                missing.retain(|&(place, _)| !lines(&card).nth(place).unwrap().is_lit);
+                missing.retain(|&(index, _)| !lines(&card).nth(index).unwrap().is_lit);
             }
         }
     }

@@ -33,10 +33,10 @@ struct Graph<'a> {
 impl<'a> Graph<'a> {
     fn of(trace: &'a Trace) -> Graph<'a> {
         let mut pasts: Vec<Vec<bool>> = Vec::new();
-        for (place, &event) in trace.order().iter().take(MOST).enumerate() {
+        for (index, &event) in trace.order().iter().take(MOST).enumerate() {
             let mut past = vec![false; trace.order().len().min(MOST)];
             for cause in edges(trace, event) {
-                let from = trace.order()[..place].iter().position(|&earlier| earlier == cause);
+                let from = trace.order()[..index].iter().position(|&earlier| earlier == cause);
                 let from = from.expect("every cause comes before its effect");
                 past.iter_mut().zip(&pasts[from]).for_each(|(mine, &theirs)| *mine |= theirs);
                 past[from] = true;
@@ -76,16 +76,16 @@ fn long_sweep_one_event_happens_before_another_exactly_if_it_can_be_reached() {
         let run = random_run(entry, seed);
         let graph = Graph::of(run.trace());
         let trace = graph.trace;
-        for (place, event) in graph.events() {
+        for (index, event) in graph.events() {
             let ticks = |id| trace.event(id).is_some_and(|record| record.kind.is_activation());
             let lamport = |id| trace.event(id).map(|record| record.lamport);
             let mut cone = vec![0_u32; trace.nodes().len()];
-            for (other_place, other) in graph.events() {
-                let expected = graph.pasts[place][other_place];
+            for (other_index, other) in graph.events() {
+                let expected = graph.pasts[index][other_index];
                 let what = || format!("{}, seed {seed}: {other} → {event}", entry.name);
                 assert_eq!(trace.happens_before(other, event), expected, "{}", what());
                 let neither =
-                    event != other && !expected && !graph.pasts[other_place].get(place).is_some_and(|&is| is);
+                    event != other && !expected && !graph.pasts[other_index].get(index).is_some_and(|&is| is);
                 assert_eq!(trace.concurrent(other, event), neither, "{}", what());
                 if expected || other == event {
                     let lane = trace.nodes().index(other.node).expect("a node of the run");
@@ -118,10 +118,10 @@ fn long_sweep_one_event_happens_before_another_exactly_if_it_can_be_reached() {
 fn long_sweep_a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
     every_run(|run, seed| {
         let graph = Graph::of(run.trace());
-        for (place, event) in graph.events() {
+        for (index, event) in graph.events() {
             for node in graph.trace.nodes().iter() {
                 let mut after =
-                    graph.events().filter(|&(other, id)| id.node == node && graph.pasts[other][place]);
+                    graph.events().filter(|&(other, id)| id.node == node && graph.pasts[other][index]);
                 let expected = after.next().map(|(_, id)| id.index);
                 let found = graph.trace.first_after(event, node);
                 // The graph holds only the first `MOST` events, so it cannot confirm later results.
@@ -198,8 +198,8 @@ fn long_sweep_a_cut_is_consistent_exactly_if_no_message_is_received_and_not_sent
         let mut random = SplitMix64::seed_from_u64(seed);
         for _ in 0..12 {
             // Perturb a real-time cut slightly, to get a mix of consistent and inconsistent cuts.
-            let place = random.random_range(0..trace.order().len());
-            let now = trace.event(trace.order()[place]).expect("it is in the order").key;
+            let index = random.random_range(0..trace.order().len());
+            let now = trace.event(trace.order()[index]).expect("it is in the order").key;
             let moved =
                 |node| (trace.node_count_until(node, now) + random.random_range(0..3_u32)).saturating_sub(1);
             let cut: Vec<u32> = trace.nodes().iter().map(moved).collect();

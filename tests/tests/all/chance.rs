@@ -69,9 +69,9 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
 fn woken(scenario: &Scenario, seed: u64) -> Scenario {
     let mut edited = scenario.clone();
     let node = NodeId::server((seed % u64::from(scenario.nodes)) as u16);
-    for place in 1..=5 {
+    for index in 1..=5 {
         let action = if seed.is_multiple_of(2) { Action::Resume { node } } else { Action::Crash { node } };
-        edited.push(Ns(scenario.until.0 / 6 * place + seed), action);
+        edited.push(Ns(scenario.until.0 / 6 * index + seed), action);
     }
     edited
 }

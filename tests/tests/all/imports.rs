@@ -71,12 +71,12 @@ fn imports_are_found_in_lists_and_in_code_but_not_in_comments() {
 
 /// Asserts that each of the folders uses only itself and those before it.
 fn assert_order(source: &str, folders: &[&str]) {
-    for (place, folder) in folders.iter().enumerate() {
+    for (index, folder) in folders.iter().enumerate() {
         let module = format!("{source}/{folder}");
         let module = if in_repository(source).join(folder).is_dir() { module } else { module + ".rs" };
 
         // This also rejects re-exports from `lib.rs`, which would hide an item's folder.
-        let found = find(module, &|path| !folders[..=place].iter().any(|earlier| is_in(path, earlier)));
+        let found = find(module, &|path| !folders[..=index].iter().any(|earlier| is_in(path, earlier)));
         assert!(found.is_empty(), "{found:#?}");
     }
 }

@@ -51,12 +51,12 @@ fn edited(
     let mut below = |bound: u64| rng.random_range(0..bound.max(1));
     let mut edited = scenario.clone();
     let slow = |action: &Action| matches!(action, Action::Slow { .. });
-    let place = edited.script.iter().position(|entry| slow(&entry.action));
-    match (below(5), place) {
-        (0, Some(place)) => drop(edited.script.remove(place)),
-        (1, Some(place)) => {
-            let later = edited.script[place].at + Ns::ms(below(300));
-            edited.script[place].at = Ns(later.0.min(scenario.until.0));
+    let index = edited.script.iter().position(|entry| slow(&entry.action));
+    match (below(5), index) {
+        (0, Some(index)) => drop(edited.script.remove(index)),
+        (1, Some(index)) => {
+            let later = edited.script[index].at + Ns::ms(below(300));
+            edited.script[index].at = Ns(later.0.min(scenario.until.0));
         }
         (2, _) => {
             for (at, action) in network::entries(scenario, &mut below) {

@@ -28,18 +28,18 @@ fn difference(one: &dyn Session, other: &dyn Session, random: &mut u64) -> Optio
     let (a, b) = (one.trace(), other.trace());
     let end = Key::end_of(one.scenario().until);
     if a.order() != b.order() {
-        let place = a.order().iter().zip(b.order()).take_while(|(was, is)| was == is).count();
+        let index = a.order().iter().zip(b.order()).take_while(|(was, is)| was == is).count();
         let at = |session: &dyn Session| -> Vec<_> {
             let trace = session.trace();
             trace
                 .order()
                 .iter()
-                .skip(place)
+                .skip(index)
                 .take(2)
                 .map(|&event| (event, trace.event(event).copied()))
                 .collect()
         };
-        return Some(format!("event {place}: {:#?} / {:#?}", at(one), at(other)));
+        return Some(format!("event {index}: {:#?} / {:#?}", at(one), at(other)));
     }
     if one.hash(end) != other.hash(end) {
         return Some("the hash".to_owned());
@@ -66,8 +66,8 @@ fn difference(one: &dyn Session, other: &dyn Session, random: &mut u64) -> Optio
     }
     (0..12).find_map(|_| {
         *random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        let place = (*random >> 33) as usize % a.order().len();
-        let event = a.order()[place];
+        let index = (*random >> 33) as usize % a.order().len();
+        let event = a.order()[index];
         let now = a.event(event)?.key;
         different_at(one, other, event, now)
     })

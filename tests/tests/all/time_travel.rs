@@ -38,9 +38,9 @@ fn watched<P: Protocol>(scenario: Scenario) -> (Run<P>, Vec<Moment<P>>) {
 fn check<P: Protocol>(seed: u64) -> usize {
     let (run, moments) = watched::<P>(scenario::<P>(seed));
     let (count, mut cursor) = (moments.len(), Cursor::new(&run));
-    let jumps = (0..count).map(|turn| turn * 7_919 % count).flat_map(|place| [place, place, place / 2 * 2]);
-    for place in (0..count).chain((0..count).rev()).chain(jumps) {
-        let (now, nodes) = &moments[place];
+    let jumps = (0..count).map(|turn| turn * 7_919 % count).flat_map(|index| [index, index, index / 2 * 2]);
+    for index in (0..count).chain((0..count).rev()).chain(jumps) {
+        let (now, nodes) = &moments[index];
         cursor.seek(&run, *now);
         for (node, was) in run.trace().nodes().iter().zip(nodes) {
             let expected = Some((was.state.as_ref(), &was.stable));

@@ -117,11 +117,11 @@ impl Group {
             let is_match = |old: &Shape| old.key == shape.key && tag(old) == tag(shape);
             let is_known =
                 rest.first().is_some_and(is_match) || old_keys.binary_search(&shape.key.as_str()).is_ok();
-            let place = if is_known { rest.iter().position(is_match) } else { None };
-            let kept = place.and_then(|place| {
-                elements.by_ref().take(place).for_each(|skipped| skipped.remove());
-                let old = &rest[place];
-                rest = &rest[place + 1..];
+            let index = if is_known { rest.iter().position(is_match) } else { None };
+            let kept = index.and_then(|index| {
+                elements.by_ref().take(index).for_each(|skipped| skipped.remove());
+                let old = &rest[index];
+                rest = &rest[index + 1..];
                 elements.next().inspect(|element| patch(element, Some(old), shape))
             });
             self.children.push(kept.unwrap_or_else(|| {
@@ -154,9 +154,9 @@ fn patch(element: &Element, old: Option<&Shape>, new: &Shape) {
         set(element, "class", &interned(&new.classes()));
     }
     let before = old.map(attributes).unwrap_or_default();
-    for (place, (name, value)) in attributes(new).into_iter().enumerate() {
+    for (index, (name, value)) in attributes(new).into_iter().enumerate() {
         match value {
-            _ if value == *before.get(place).map_or(&Value::Absent, |(_, value)| value) => {}
+            _ if value == *before.get(index).map_or(&Value::Absent, |(_, value)| value) => {}
             Value::Absent => drop(element.remove_attribute(name)),
             Value::Px(px) => set(element, name, &round_to_hundredths(px).into()),
             Value::Text(text) => set(element, name, &text.into()),

@@ -68,9 +68,9 @@ pub fn focus_choice(is_down: bool) {
     let mut lists = lists.into_iter().filter_map(|selector| document().query_selector_all(selector).ok());
     let Some(all) = lists.find(|all| all.length() > 0) else { return };
     let (count, focused) = (all.length(), document().active_element());
-    let is_focused = |&place: &u32| all.get(place).as_ref() == focused.as_deref();
+    let is_focused = |&index: &u32| all.get(index).as_ref() == focused.as_deref();
     let next = match (0..count).find(is_focused) {
-        Some(place) => (place + if is_down { 1 } else { count - 1 }) % count,
+        Some(index) => (index + if is_down { 1 } else { count - 1 }) % count,
         None if is_down => 0,
         None => count.saturating_sub(1),
     };

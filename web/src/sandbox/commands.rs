@@ -246,8 +246,8 @@ fn neighbour(trace: &Trace, from: Option<EventId>, by: isize) -> Option<EventId>
     let Some(key) = from.and_then(|id| trace.event(id)).map(|event| event.key) else {
         return order.first().copied();
     };
-    let place = trace.count_until(key).checked_sub(1)?.checked_add_signed(by)?;
-    order.get(place).copied()
+    let index = trace.count_until(key).checked_sub(1)?.checked_add_signed(by)?;
+    order.get(index).copied()
 }
 
 /// The event of the next lane, up or down, that is nearest in time.

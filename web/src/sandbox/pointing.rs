@@ -68,7 +68,7 @@ fn highlight_marks(diagram: Element, run: &Run, marks: &Marks) -> Vec<Element> {
     };
     let all = diagram.query_selector_all("svg.body [data-target]").ok();
     let all =
-        all.iter().flat_map(|all| (0..all.length()).filter_map(|place| all.item(place)?.dyn_into().ok()));
+        all.iter().flat_map(|all| (0..all.length()).filter_map(|index| all.item(index)?.dyn_into().ok()));
     let mut lit: Vec<Element> = all.filter(is_meant).collect();
     if !lit.is_empty() {
         lit.push(diagram);

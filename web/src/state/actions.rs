@@ -236,7 +236,7 @@ impl Actions {
     }
 
     pub fn take(&self, files: Option<web_sys::FileList>, goes: ImportTarget) {
-        let files = files.map(|files| (0..files.length()).filter_map(|place| files.get(place)).collect());
+        let files = files.map(|files| (0..files.length()).filter_map(|index| files.get(index)).collect());
         if let Some(files) = files.filter(|files: &Vec<_>| !files.is_empty()) {
             self.pop.set(Some(Pop::Files(files, goes)));
         }

@@ -25,8 +25,8 @@ const MAX_BYTES: usize = 400_000;
 pub struct Kept(String);
 
 impl Kept {
-    fn part(&self, place: usize) -> &str {
-        self.0.splitn(3, '\n').nth(place).unwrap_or_default()
+    fn part(&self, index: usize) -> &str {
+        self.0.splitn(3, '\n').nth(index).unwrap_or_default()
     }
 
     /// Whether the document belongs to this fragment. The previous fragment matches too, because a reload right after a

@@ -155,8 +155,8 @@ impl Reducer for Preferences {
 }
 
 fn adjacent_speed(speed: f64, faster: bool) -> f64 {
-    let place = SPEEDS.iter().position(|&other| other >= speed).unwrap_or(0);
-    let next = if faster { place + 1 } else { place.saturating_sub(1) };
+    let index = SPEEDS.iter().position(|&other| other >= speed).unwrap_or(0);
+    let next = if faster { index + 1 } else { index.saturating_sub(1) };
     SPEEDS.get(next).copied().unwrap_or(speed)
 }
 

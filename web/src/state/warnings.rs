@@ -11,7 +11,7 @@ pub fn list(scenario: &Scenario, class: &'static str) -> Html {
         .map(|entry| lightcone_protocols::warnings(scenario, entry))
         .unwrap_or_default();
     let item = |text: &String| {
-        let parts = text.split('`').enumerate().map(|(place, part)| match place % 2 {
+        let parts = text.split('`').enumerate().map(|(index, part)| match index % 2 {
             0 => html! { { part } },
             _ => html! { <code translate="no">{ part }</code> },
         });

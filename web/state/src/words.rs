@@ -81,7 +81,7 @@ pub fn id(scenario: &Scenario, id: EventId) -> String {
 /// A message's number, with the name of its sender: `gateway#3`.
 pub fn message_id(scenario: &Scenario, id: MsgId) -> String {
     let plain = id.to_string();
-    name(scenario, id.node) + plain.find('#').map_or("", |place| &plain[place..])
+    name(scenario, id.node) + plain.find('#').map_or("", |index| &plain[index..])
 }
 
 /// Groups of a partition: `A B | C D E`.
@@ -207,8 +207,8 @@ pub fn unchangeable(scenario: &Scenario) -> &'static str {
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() + 6);
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push('\u{202f}');
         }
         text.push(digit);

@@ -32,8 +32,8 @@ impl<T> List<T> {
     }
 
     /// Returns the item at an index, in time logarithmic in its distance from the back.
-    pub fn get(&self, place: usize) -> Option<&T> {
-        self.items.get(self.taken.checked_add(place)?)
+    pub fn get(&self, index: usize) -> Option<&T> {
+        self.items.get(self.taken.checked_add(index)?)
     }
 
     pub fn last(&self) -> Option<&T> {
@@ -80,9 +80,9 @@ impl<'a, T> Iterator for Iter<'a, T> {
     }
 
     fn nth(&mut self, count: usize) -> Option<&'a T> {
-        let place = self.from.saturating_add(count);
-        self.from = self.to.min(place.saturating_add(1));
-        if place < self.to { self.list.get(place) } else { None }
+        let index = self.from.saturating_add(count);
+        self.from = self.to.min(index.saturating_add(1));
+        if index < self.to { self.list.get(index) } else { None }
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {

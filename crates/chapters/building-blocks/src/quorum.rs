@@ -31,9 +31,9 @@ pub enum Quorum {
 impl Quorum {
     /// Whether the servers for which `takes_part` holds include a quorum.
     pub fn is_among(self, servers: usize, takes_part: impl Fn(NodeId) -> bool) -> bool {
-        let is_in = |place: usize| takes_part(NodeId::server(place as u16));
+        let is_in = |index: usize| takes_part(NodeId::server(index as u16));
         match self {
-            Quorum::Any(size) => (0..servers).filter(|&place| is_in(place)).count() >= size,
+            Quorum::Any(size) => (0..servers).filter(|&index| is_in(index)).count() >= size,
             Quorum::Row(length) => {
                 (0..servers).step_by(length).any(|first| (first..first + length).all(is_in))
             }
@@ -73,10 +73,10 @@ pub fn reached_by<T: Ord>(values: Vec<T>, quorum: usize) -> Option<T> {
 fn nth_greatest<T: Ord>(values: impl Iterator<Item = T>, n: usize) -> Option<T> {
     let mut greatest: Vec<T> = Vec::with_capacity(n.min(values.size_hint().0));
     for value in values {
-        let place = greatest.partition_point(|kept| *kept >= value);
-        if place < n {
+        let index = greatest.partition_point(|kept| *kept >= value);
+        if index < n {
             greatest.truncate(n - 1);
-            greatest.insert(place, value);
+            greatest.insert(index, value);
         }
     }
     if greatest.len() == n { greatest.pop() } else { None }

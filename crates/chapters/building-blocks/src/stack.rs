@@ -43,13 +43,13 @@ impl<T> Stack<T> {
     }
 
     /// Returns the item at an index counted from the bottom, in time logarithmic in its depth.
-    pub fn get(&self, place: usize) -> Option<&T> {
+    pub fn get(&self, index: usize) -> Option<&T> {
         let mut item = self.0.as_ref()?;
-        if item.height <= place {
+        if item.height <= index {
             return None;
         }
-        while item.height != place + 1 {
-            item = item.above(place)?;
+        while item.height != index + 1 {
+            item = item.above(index)?;
         }
         Some(&item.value)
     }
@@ -120,10 +120,10 @@ impl<T: PartialEq> Stack<T> {
 }
 
 impl<T> Item<T> {
-    /// Takes one step down towards index `place`: by the skip pointer, unless that overshoots.
-    fn above(&self, place: usize) -> Option<&Arc<Item<T>>> {
+    /// Takes one step down towards index `index`: by the skip pointer, unless that overshoots.
+    fn above(&self, index: usize) -> Option<&Arc<Item<T>>> {
         match &self.jump {
-            Some(jump) if jump.height > place => Some(jump),
+            Some(jump) if jump.height > index => Some(jump),
             _ => self.below.as_ref(),
         }
     }
@@ -161,7 +161,7 @@ impl<T: Eq> Eq for Stack<T> {}
 
 impl<T: fmt::Debug> fmt::Debug for Stack<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_list().entries((0..self.height()).filter_map(|place| self.get(place))).finish()
+        f.debug_list().entries((0..self.height()).filter_map(|index| self.get(index))).finish()
     }
 }
 
@@ -176,10 +176,10 @@ mod tests {
     }
 
     #[test]
-    fn every_place_is_found_and_none_beyond() {
+    fn every_index_is_found_and_none_beyond() {
         let stack = stack(0..1_000);
         assert_eq!((stack.height(), stack.last()), (1_000, Some(&999)));
-        (0..1_000).for_each(|place| assert_eq!(stack.get(place), Some(&(place as u32))));
+        (0..1_000).for_each(|index| assert_eq!(stack.get(index), Some(&(index as u32))));
         assert_eq!(stack.get(1_000), None);
         assert_eq!(stack.get(usize::MAX), None);
         assert_eq!(Stack::<u32>::default().get(0), None);
@@ -190,7 +190,7 @@ mod tests {
         let stack = stack(0..60);
         for from in 0..70 {
             for to in 0..70 {
-                let places: Vec<&u32> = (from..to).filter_map(|place| stack.get(place)).collect();
+                let places: Vec<&u32> = (from..to).filter_map(|index| stack.get(index)).collect();
                 assert_eq!(stack.span(from, to), places);
             }
         }
@@ -198,15 +198,15 @@ mod tests {
     }
 
     #[test]
-    fn every_place_is_found_in_logarithmic_time() {
+    fn every_index_is_found_in_logarithmic_time() {
         let stack = stack(0..100_000);
-        for place in (0..100_000).step_by(997) {
+        for index in (0..100_000).step_by(997) {
             let mut item = stack.0.as_ref().unwrap();
             let mut steps = 0;
-            while item.height != place + 1 {
-                (item, steps) = (item.above(place).unwrap(), steps + 1);
+            while item.height != index + 1 {
+                (item, steps) = (item.above(index).unwrap(), steps + 1);
             }
-            assert!(steps <= 3 * 17, "{steps} steps to place {place}");
+            assert!(steps <= 3 * 17, "{steps} steps to place {index}");
         }
     }
 

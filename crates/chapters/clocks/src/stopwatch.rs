@@ -278,10 +278,10 @@ impl Stopwatch {
 
     fn measure(&self, state: &mut State, from: NodeId, op: OpId, ctx: &mut Ctx<'_, Stopwatch>) {
         let me = ctx.me();
-        let Some(place) = state.asked.iter().position(|(asked, _)| *asked == op) else {
+        let Some(index) = state.asked.iter().position(|(asked, _)| *asked == op) else {
             return ctx.note(|| format!("{me} ignores the answer: it is not timing that query."));
         };
-        let (_, began) = state.asked.remove(place);
+        let (_, began) = state.asked.remove(index);
 
         let now = self.params.clock.read(ctx).saturating_sub_unsigned(self.params.core_lag.0);
         let took = now.saturating_sub(began);

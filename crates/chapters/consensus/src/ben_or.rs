@@ -139,8 +139,8 @@ impl BenOr {
             let now = (process.round, process.phase);
             process.early.retain(|(msg, _)| (msg.round, msg.phase) >= now);
             let due = process.early.iter().position(|(msg, _)| (msg.round, msg.phase) == now);
-            let Some(place) = due else { return };
-            let (msg, from) = process.early.remove(place);
+            let Some(index) = due else { return };
+            let (msg, from) = process.early.remove(index);
             self.hear(process, from, msg);
         }
         process.heard = Vec::new();
@@ -431,7 +431,7 @@ const VALIDITY: &str = "validity";
 impl BenOr {
     fn invalid(&self, node: NodeId, process: &Process) -> Option<String> {
         let decision = process.decision?;
-        let is_input = (0..self.servers).any(|place| self.input(NodeId::server(place)) == decision);
+        let is_input = (0..self.servers).any(|index| self.input(NodeId::server(index)) == decision);
         (!is_input).then(|| format!("{node} decided {decision}, with which nobody began."))
     }
 }

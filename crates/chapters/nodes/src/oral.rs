@@ -127,7 +127,7 @@ impl Oral {
             && path.first() == Some(&COMMANDER)
             && path.len() <= usize::from(self.params.m) + 1
             && !path.contains(&me)
-            && (1..path.len()).all(|place| !path[..place].contains(&path[place]));
+            && (1..path.len()).all(|index| !path[..index].contains(&path[index]));
 
         if !is_fit || general.decision.is_some() || general.heard.contains_key(path) {
             return ctx.note(|| {

@@ -168,14 +168,14 @@ impl Processes {
                     });
                 }
                 Some(Instruction::Receive { variable }) => {
-                    let ((sender, place), value) = process.mailbox.remove(0);
+                    let ((sender, index), value) = process.mailbox.remove(0);
                     ctx.note(|| format!("{me} takes {value} from {sender}, and calls it {variable}."));
                     ctx.headline(Rank::Step, topic, || {
                         format!("{me} receives {value}: from {sender}, as {variable}")
                     });
                     process.variables.insert(variable, value);
                     if self.send == Sending::Rendezvous {
-                        ctx.send(sender, Msg::Taken(place));
+                        ctx.send(sender, Msg::Taken(index));
                     }
                 }
                 Some(Instruction::Send { channel, value }) => {
@@ -254,10 +254,10 @@ impl Protocol for Processes {
         match event {
             Event::Op { id, .. } => return ctx.reply(id, "processes take no calls"),
             Event::Timer(()) => process.place += 1,
-            Event::Message { from, msg: Msg::Value(place, value) } => {
-                let is_new = process.arrivals.insert((from, *place));
+            Event::Message { from, msg: Msg::Value(index, value) } => {
+                let is_new = process.arrivals.insert((from, *index));
                 if is_new {
-                    process.mailbox.push(((from, *place), value.clone()));
+                    process.mailbox.push(((from, *index), value.clone()));
                 } else {
                     ctx.note(|| format!("{me} ignores the duplicate: this send has arrived before."));
                 }
@@ -265,21 +265,21 @@ impl Protocol for Processes {
                 if !matches!(process.current, Some(Instruction::Receive { .. })) {
                     if is_new {
                         ctx.note(|| format!("{me} is not at a `receive`, so {value} stays in its mailbox."));
-                        ctx.headline(Rank::Step, ("queued", from, place), || {
+                        ctx.headline(Rank::Step, ("queued", from, index), || {
                             format!("{value} waits at {me}: {me} is not receiving")
                         });
                     }
                     return;
                 }
             }
-            Event::Message { from, msg: Msg::Taken(place) } => {
-                if (process.receiver, process.place) != (Some(from), *place) {
+            Event::Message { from, msg: Msg::Taken(index) } => {
+                if (process.receiver, process.place) != (Some(from), *index) {
                     return ctx
                         .note(|| format!("{me} ignores the message: it is not waiting for that send."));
                 }
 
                 ctx.note(|| format!("{from} has taken the value, so {me} continues."));
-                ctx.headline(Rank::Step, ("taken", me, place), || {
+                ctx.headline(Rank::Step, ("taken", me, index), || {
                     format!("{me} continues: {from} has taken its value")
                 });
                 process.receiver = None;

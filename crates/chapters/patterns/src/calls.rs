@@ -32,9 +32,9 @@ impl<V: Verb> Op<V> {
     fn read(verb: V, form: &str, text: &str) -> Option<Op<V>> {
         let mut op = Op { verb, name: String::new(), numbers: [0; 2] };
         let mut numbers = op.numbers.iter_mut();
-        for (place, pair) in form.split(' ').zip_longest(text.split_whitespace()).enumerate() {
+        for (index, pair) in form.split(' ').zip_longest(text.split_whitespace()).enumerate() {
             match pair.both()? {
-                (verb, word) if place == 0 => (verb == word).then_some(())?,
+                (verb, word) if index == 0 => (verb == word).then_some(())?,
                 ("N", word) => *numbers.next()? = word.parse().ok()?,
                 (_, word) => word.clone_into(&mut op.name),
             }
@@ -58,9 +58,9 @@ impl<V: Verb> fmt::Display for Op<V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let form = V::FORMS.iter().find(|(verb, _)| *verb == self.verb).map_or("", |(_, form)| form);
         let mut numbers = self.numbers.iter();
-        for (place, word) in form.split(' ').enumerate() {
+        for (index, word) in form.split(' ').enumerate() {
             match word {
-                _ if place == 0 => f.write_str(word)?,
+                _ if index == 0 => f.write_str(word)?,
                 "N" => write!(f, " {}", numbers.next().unwrap_or(&0))?,
                 _ => write!(f, " {}", self.name)?,
             }

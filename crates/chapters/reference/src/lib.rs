@@ -83,12 +83,12 @@ fn names(nodes: impl Iterator<Item = u16>) -> String {
 }
 
 fn bits(set: u32) -> impl Iterator<Item = u16> {
-    (0..32).filter(move |place| set >> place & 1 == 1)
+    (0..32).filter(move |index| set >> index & 1 == 1)
 }
 
 fn insert<T: Ord>(list: &mut Vec<T>, item: T) {
-    if let Err(place) = list.binary_search(&item) {
-        list.insert(place, item);
+    if let Err(index) = list.binary_search(&item) {
+        list.insert(index, item);
     }
 }
 

@@ -238,7 +238,7 @@ impl Pictures for TwoPhase {
         match state {
             State::Tm { state, prepared } => {
                 let word = if *state == RmState::Working { "init" } else { state.word() };
-                let prepared = names(bits(*prepared).map(|place| place + 1));
+                let prepared = names(bits(*prepared).map(|index| index + 1));
                 View::default().field("tmState", word).field("tmPrepared", prepared)
             }
             State::Rm(state) => View::default().field("rmState", state.word()),
@@ -253,7 +253,7 @@ impl Pictures for TwoPhase {
                     RmState::Working => format!("counts {} prepared", prepared.count_ones()),
                     _ => state.word().to_owned(),
                 };
-                let managers = bits(*prepared).map(|place| Item::new(NodeId::server(place + 1)));
+                let managers = bits(*prepared).map(|index| Item::new(NodeId::server(index + 1)));
                 (words, Picture::set("tmPrepared", managers))
             }
             Some(State::Rm(state)) => {

@@ -91,10 +91,10 @@ impl<T: Copy + Ord> Snapshots<T> {
 
     /// Stores the reads at one timestamp, and reports each client's first wrong one.
     fn check(&mut self, at: T, mut reads: Vec<Read>, report: &mut Report<'_>) {
-        for place in 0..reads.len() {
-            let client = reads[place].event.node;
+        for index in 0..reads.len() {
+            let client = reads[index].event.node;
             if !reads.iter().any(|read| read.event.node == client && read.is_reported) {
-                reads[place].is_reported = self.report_if_wrong(at, &reads[place], report);
+                reads[index].is_reported = self.report_if_wrong(at, &reads[index], report);
             }
         }
         self.reads.insert(at, reads);

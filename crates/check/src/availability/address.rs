@@ -34,11 +34,11 @@ impl Addresses {
     pub(super) fn next(&mut self, trace: &Trace, id: OpId) -> Option<Address> {
         let lane = trace.lane(id.client)?;
         let client = self.clients.entry(id.client).or_default();
-        let place = client.scanned + lane.ops[client.scanned..].iter().position(|op| op.id == id)?;
-        client.scanned = place + 1;
-        let op = &lane.ops[place];
+        let position = client.scanned + lane.ops[client.scanned..].iter().position(|op| op.id == id)?;
+        client.scanned = position + 1;
+        let op = &lane.ops[position];
         // A client has one call in flight at a time, so this one is sent only after the previous one has returned.
-        let from = match place.checked_sub(1) {
+        let from = match position.checked_sub(1) {
             Some(before) => lane.ops[before].returned?.max(op.invoked),
             None => op.invoked,
         };

@@ -41,10 +41,10 @@ impl Call {
 
 /// Returns the calls submitted in `window` (true time), in the order in which they began.
 pub fn calls(session: &dyn Session, run: &RunHistory, window: Range<Ns>) -> Vec<Call> {
-    let time = |place: u32| run.history.times.get(place as usize).copied().flatten().map(Ns);
+    let time = |index: u32| run.history.times.get(index as usize).copied().flatten().map(Ns);
     let mut calls = Vec::new();
-    for ((operation, &id), place) in run.history.operations.iter().zip(&run.ids).zip(0..) {
-        let at = run.asked[place as usize];
+    for ((operation, &id), index) in run.history.operations.iter().zip(&run.ids).zip(0..) {
+        let at = run.asked[index as usize];
         if !window.contains(&at) {
             continue;
         }
@@ -56,7 +56,7 @@ pub fn calls(session: &dyn Session, run: &RunHistory, window: Range<Ns>) -> Vec<
             Some((CallStatus::Unknown, _)) | None => (None, 0.0),
         };
         let end = operation.ended.and_then(time).unwrap_or(session.trace().reached());
-        calls.push(Call { operation: place, at, answer, waited: end.since(at), harvest });
+        calls.push(Call { operation: index, at, answer, waited: end.since(at), harvest });
     }
     calls
 }

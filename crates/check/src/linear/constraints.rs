@@ -60,7 +60,7 @@ pub(super) struct Node {
     pub call: u32,
     pub chain: usize,
     /// The 1-based position in the chain.
-    place: u32,
+    index: u32,
     /// The node whose write this call read, if known. `Some(None)` is the initial value.
     pub read_from: Option<Option<usize>>,
     /// The incoming edges: (predecessor, reason, round in which the edge was derived).
@@ -191,8 +191,8 @@ impl Deduction {
             if let Some(&first) = all.first().filter(|_| chain < width) {
                 by_line.entry(calls[first as usize].line).or_default().push(chain);
             }
-            for (place, &call) in (1..).zip(all) {
-                nodes.push(Node { call, chain, place, read_from: None, links: Vec::new() });
+            for (index, &call) in (1..).zip(all) {
+                nodes.push(Node { call, chain, index, read_from: None, links: Vec::new() });
             }
         }
         for node in &mut nodes {
@@ -216,7 +216,7 @@ impl Deduction {
     /// Whether one node is known to come before another, or is the same.
     fn is_before(&self, one: usize, other: usize) -> bool {
         let node = &self.nodes[one];
-        self.first[other * self.width + node.chain] >= node.place
+        self.first[other * self.width + node.chain] >= node.index
     }
 
     /// Derives constraints until no new ones appear. The first `width` chains hold the required calls.
@@ -259,7 +259,7 @@ impl Deduction {
             let to = node.call as usize * width;
             first[to..to + width].copy_from_slice(&self.first[from..from + width]);
             if node.chain < width {
-                first[to + node.chain] = node.place - 1;
+                first[to + node.chain] = node.index - 1;
             }
         }
         Constraints::Order(first)
@@ -286,7 +286,7 @@ impl Deduction {
                     *mine = before.max(*mine);
                 }
             }
-            self.first[number * self.width + node.chain] = node.place;
+            self.first[number * self.width + node.chain] = node.index;
             for &to in &next[number] {
                 left[to] -= 1;
                 if left[to] == 0 {

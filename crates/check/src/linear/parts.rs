@@ -43,7 +43,7 @@ impl<'a, S: Sequential> Parts<'a, S> {
             if ended <= operation.began {
                 let began = operation.began;
                 return Err(bad(format!(
-                    "it ends at place {ended} and begins at {began}: it is to end after that"
+                    "it ends at position {ended} and begins at {began}: it is to end after that"
                 )));
             }
             let known = parts.begin.len() as u32;

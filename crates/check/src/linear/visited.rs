@@ -24,24 +24,24 @@ pub(super) struct Visited {
 }
 
 impl Visited {
-    pub fn new(place: usize, spent: usize) -> Visited {
+    pub fn new(index: usize, spent: usize) -> Visited {
         let (places, last, list) = (Vec::new(), Vec::new(), Vec::new());
-        Visited { width: (place, spent), places, table: HashTable::new(), last, spent: list }
+        Visited { width: (index, spent), places, table: HashTable::new(), last, spent: list }
     }
 
     /// Records a visit. Returns whether it is worth exploring, and the number of entries scanned.
-    pub fn visit(&mut self, place: &[u32], spent: &[u32]) -> (bool, u64) {
+    pub fn visit(&mut self, index: &[u32], spent: &[u32]) -> (bool, u64) {
         let (wide, list) = self.width;
         let at = |places: &[u32], number: u32| {
             let start = number as usize * wide;
-            places[start..start + wide] == *place
+            places[start..start + wide] == *index
         };
-        let hash = hash_of(place);
+        let hash = hash_of(index);
         let number = match self.table.find(hash, |&number| at(&self.places, number)) {
             Some(&number) => number,
             None => {
                 let number = self.last.len() as u32;
-                self.places.extend_from_slice(place);
+                self.places.extend_from_slice(index);
                 self.last.push(END_OF_LIST);
                 let places = &self.places;
                 self.table.insert_unique(hash, number, |&number| {

@@ -25,8 +25,8 @@ pub(super) fn of(
     operations: BTreeSet<u32>,
 ) -> Evidence {
     let registers = shrink_contradiction(registers, rule, operations);
-    let place = |operation: u32| registers.accesses[operation as usize].place;
-    let operations = registers.accesses.iter().map(|access| access.place).collect();
+    let place = |operation: u32| registers.accesses[operation as usize].index;
+    let operations = registers.accesses.iter().map(|access| access.index).collect();
     let words = OpFormatter { history, notation: Notation::of(history) };
     let options = registers.sources();
     if let Some((read, _)) = registers.reads().find(|&(read, _)| options[read as usize].is_empty()) {
@@ -115,21 +115,21 @@ struct OpFormatter<'a> {
 }
 
 impl OpFormatter<'_> {
-    fn operation(&self, place: u32) -> &Operation {
-        &self.history.operations[place as usize]
+    fn operation(&self, index: u32) -> &Operation {
+        &self.history.operations[index as usize]
     }
 
-    fn who(&self, place: u32) -> String {
-        let name = &self.history.processes[self.operation(place).process as usize];
+    fn who(&self, index: u32) -> String {
+        let name = &self.history.processes[self.operation(index).process as usize];
         if name.chars().all(|c| c.is_ascii_digit()) { format!("client {name}") } else { name.to_string() }
     }
 
-    fn key(&self, place: u32) -> &str {
-        self.operation(place).key.as_deref().unwrap_or("the register")
+    fn key(&self, index: u32) -> &str {
+        self.operation(index).key.as_deref().unwrap_or("the register")
     }
 
-    fn value(&self, place: u32) -> String {
-        let operation = self.operation(place);
+    fn value(&self, index: u32) -> String {
+        let operation = self.operation(index);
         match if writes(operation) == Some(true) { &operation.asked } else { &operation.told } {
             Value::Null => "nothing".to_owned(),
             value => excerpt(&self.notation.show(value)),
@@ -137,9 +137,9 @@ impl OpFormatter<'_> {
     }
 
     /// Returns a phrase such as `wrote 1 to x` or `read 1 from x`.
-    fn access_text(&self, place: u32) -> String {
-        let (value, key) = (self.value(place), self.key(place));
-        if writes(self.operation(place)) == Some(true) {
+    fn access_text(&self, index: u32) -> String {
+        let (value, key) = (self.value(index), self.key(index));
+        if writes(self.operation(index)) == Some(true) {
             format!("wrote {value} to {key}")
         } else {
             format!("read {value} from {key}")
@@ -242,10 +242,10 @@ impl OpFormatter<'_> {
             }
             _ => format!("No order of the writes explains what {who} read."),
         };
-        let same = |&&place: &&u32| {
-            reader.is_some_and(|read| self.operation(read).process == self.operation(place).process)
+        let same = |&&index: &&u32| {
+            reader.is_some_and(|read| self.operation(read).process == self.operation(index).process)
         };
-        let own: Vec<String> = operations.iter().filter(same).map(|&place| self.access_text(place)).collect();
+        let own: Vec<String> = operations.iter().filter(same).map(|&index| self.access_text(index)).collect();
         text.push_str(&format!(" It {}.", own.join(", then ")));
         if let Rule::Sessions(guarantees) = rule {
             text.push_str(violated_guarantee_sentence(guarantees));

@@ -11,7 +11,7 @@ use crate::judge::BadHistory;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Access {
     /// The index of the operation in the history.
-    pub place: u32,
+    pub index: u32,
     pub process: u32,
     pub is_write: bool,
     pub key: u32,
@@ -60,7 +60,7 @@ impl Registers {
             *values.entry(value.to_string()).or_insert(known)
         };
         let mut registers = Registers { processes: history.processes.len(), ..Registers::default() };
-        for (place, operation) in history.operations.iter().enumerate() {
+        for (index, operation) in history.operations.iter().enumerate() {
             let is_write = writes(operation) == Some(true);
             let is_known = operation.outcome == OpStatus::Ok;
             if operation.outcome == OpStatus::Fail || !(is_write || is_known) {
@@ -76,7 +76,7 @@ impl Registers {
                 registers.initial.len() as u32 - 1
             });
             registers.accesses.push(Access {
-                place: place as u32,
+                index: index as u32,
                 process: operation.process,
                 is_write,
                 key,

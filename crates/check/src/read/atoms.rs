@@ -91,16 +91,16 @@ fn spell(value: &Value, to: &mut String) {
         Value::Array(values) => {
             let set = set_elements(values);
             to.push_str(if set.is_some() { "#{" } else { "[" });
-            for (place, value) in set.unwrap_or(values).iter().enumerate() {
-                to.extend((place > 0).then_some(' '));
+            for (index, value) in set.unwrap_or(values).iter().enumerate() {
+                to.extend((index > 0).then_some(' '));
                 spell(value, to);
             }
             to.push(if set.is_some() { '}' } else { ']' });
         }
         Value::Object(fields) => {
             to.push('{');
-            for (place, (key, value)) in fields.iter().enumerate() {
-                to.extend((place > 0).then_some(' '));
+            for (index, (key, value)) in fields.iter().enumerate() {
+                to.extend((index > 0).then_some(' '));
                 spell_text(key, to);
                 to.push(' ');
                 spell(value, to);

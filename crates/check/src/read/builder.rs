@@ -62,7 +62,7 @@ impl HistoryBuilder {
     }
 
     pub(super) fn event(&mut self, line: u32, fields: Map<String, Value>) -> Result<(), BadFile> {
-        let place = self.events;
+        let index = self.events;
         self.events += 1;
         let mut event = Event::new(fields).map_err(|text| BadFile::at(line, text))?;
         let at = self.history.times.len() as u32;
@@ -80,19 +80,19 @@ impl HistoryBuilder {
                     return Err(bad);
                 }
                 let process = self.begin(&event).map_err(|text| BadFile::at(line, text))?;
-                self.push(event, line, place, process);
+                self.push(event, line, index, process);
             }
-            Kind::Ends(outcome) => self.ends(event, outcome, line, place)?,
+            Kind::Ends(outcome) => self.ends(event, outcome, line, index)?,
         }
         self.history.times.push(time);
         Ok(())
     }
 
-    fn push(&mut self, event: Event, line: u32, place: u64, process: u32) {
+    fn push(&mut self, event: Event, line: u32, position: u64, process: u32) {
         self.lines.push(line);
         self.finals.extend(event.is_final.then_some(self.history.operations.len()));
         self.history.operations.push(Operation {
-            index: event.index.unwrap_or(place),
+            index: event.index.unwrap_or(position),
             process,
             f: event.f.unwrap_or_default(),
             key: event.key,
@@ -105,7 +105,7 @@ impl HistoryBuilder {
     }
 
     /// Completes the client's pending operation. In a file with only completions, creates the operation first.
-    fn ends(&mut self, event: Event, outcome: OpStatus, line: u32, place: u64) -> Result<(), BadFile> {
+    fn ends(&mut self, event: Event, outcome: OpStatus, line: u32, index: u64) -> Result<(), BadFile> {
         let at = self.history.times.len() as u32;
         let answer = match outcome {
             OpStatus::Ok => event.value.clone(),
@@ -126,7 +126,7 @@ impl HistoryBuilder {
                 }
                 self.alone.get_or_insert_with(|| BadFile::at(line, text));
                 let process = self.client(&event.process).process;
-                self.push(event, line, place, process);
+                self.push(event, line, index, process);
                 let last = self.history.operations.len() - 1;
                 &mut self.history.operations[last]
             }

@@ -16,27 +16,27 @@ pub(super) fn begin(file: &mut File, faults: &mut [Fault]) {
     let mut next: Vec<Option<usize>> = vec![None; history.operations.len()];
     let mut last: Vec<Option<usize>> = vec![None; history.processes.len()];
     let mut first = Vec::new();
-    for (place, operation) in history.operations.iter().enumerate() {
-        at_line[operation.began as usize] = Some(place);
-        match last[operation.process as usize].replace(place) {
-            Some(before) => next[before] = Some(place),
-            None => first.push(place),
+    for (index, operation) in history.operations.iter().enumerate() {
+        at_line[operation.began as usize] = Some(index);
+        match last[operation.process as usize].replace(index) {
+            Some(before) => next[before] = Some(index),
+            None => first.push(index),
         }
     }
-    let begins = |history: &mut History, place: usize| {
-        history.operations[place].began = history.times.len() as u32;
+    let begins = |history: &mut History, index: usize| {
+        history.operations[index].began = history.times.len() as u32;
         history.times.push(None);
     };
-    first.into_iter().for_each(|place| begins(history, place));
+    first.into_iter().for_each(|index| begins(history, index));
     // For each line, the number of invocations and responses before it.
     let mut before = Vec::new();
-    for (time, place) in lines.into_iter().zip(at_line) {
+    for (time, index) in lines.into_iter().zip(at_line) {
         before.push(history.times.len() as u32);
-        let Some(place) = place else { continue };
-        let operation = &mut history.operations[place];
+        let Some(index) = index else { continue };
+        let operation = &mut history.operations[index];
         operation.ended = (operation.outcome != OpStatus::Unknown).then_some(history.times.len() as u32);
         history.times.push(time);
-        next[place].into_iter().for_each(|next| begins(history, next));
+        next[index].into_iter().for_each(|next| begins(history, next));
     }
     let moved = |line: u32| before.get(line as usize).copied().unwrap_or(history.times.len() as u32);
     for fault in faults {

@@ -68,23 +68,23 @@ impl Pairing {
         let details = Some(event.value).filter(|value| !value.is_null());
         let ended = |fault: &mut Fault| (fault.ended, fault.times[1]) = (Some(position), event.time);
         let (over, open): (Vec<usize>, _) =
-            self.open.iter().partition(|&&place| ends_fault(&f, &self.names[place]));
+            self.open.iter().partition(|&&index| ends_fault(&f, &self.names[index]));
         self.open = open;
         if let Some(&last) = over.last() {
-            over.iter().for_each(|&place| ended(&mut self.all[place]));
+            over.iter().for_each(|&index| ended(&mut self.all[index]));
             self.last = Some((last, f));
             return;
         }
         // Jepsen logs each action twice. If this event repeats the one that ended the last fault, just update that
         // fault's end.
-        if let Some((place, _)) = self.last.take().filter(|(_, by)| *by == f) {
-            return ended(&mut self.all[place]);
+        if let Some((index, _)) = self.last.take().filter(|(_, by)| *by == f) {
+            return ended(&mut self.all[index]);
         }
-        if let Some(&place) = self.open.iter().find(|&&place| self.names[place] == f) {
-            describe(&mut self.all[place], &f, details);
+        if let Some(&index) = self.open.iter().find(|&&index| self.names[index] == f) {
+            describe(&mut self.all[index], &f, details);
             if !self.lasting.contains(&f) {
-                self.open.retain(|&other| other != place);
-                ended(&mut self.all[place]);
+                self.open.retain(|&other| other != index);
+                ended(&mut self.all[index]);
             }
             return;
         }
@@ -107,15 +107,15 @@ impl Pairing {
     }
 
     /// Finalizes a fault that no event ends. An instantaneous fault ends when it begins.
-    fn leave(&mut self, place: usize) {
-        let fault = &mut self.all[place];
-        if !self.lasting.contains(&self.names[place]) {
+    fn leave(&mut self, index: usize) {
+        let fault = &mut self.all[index];
+        if !self.lasting.contains(&self.names[index]) {
             (fault.ended, fault.times[1]) = (Some(fault.began), fault.times[0]);
         }
     }
 
     fn finish(mut self) -> Vec<Fault> {
-        std::mem::take(&mut self.open).into_iter().for_each(|place| self.leave(place));
+        std::mem::take(&mut self.open).into_iter().for_each(|index| self.leave(index));
         self.all
     }
 }

@@ -19,8 +19,8 @@ pub(super) fn mark(history: &mut History, marked: &[usize], is_bare_log: bool) -
         () if has("add") => (closing_reads(history, is_bare_log).unwrap_or_default(), "add"),
         () => (last_reads(history), "broadcast"),
     };
-    for &place in marked.iter().chain(&guessed) {
-        let operation = &mut history.operations[place];
+    for &index in marked.iter().chain(&guessed) {
+        let operation = &mut history.operations[index];
         if operation.asked.is_null() {
             operation.asked = FINAL.into();
         }
@@ -49,8 +49,8 @@ fn last_reads(history: &History) -> Vec<usize> {
     let is_broadcast = |operation: &Operation| operation.f == "broadcast";
     let Some(broadcast) = history.operations.iter().rposition(is_broadcast) else { return Vec::new() };
     let later = history.operations.iter().enumerate().skip(broadcast + 1);
-    let last: BTreeMap<u32, usize> = later.map(|(place, operation)| (operation.process, place)).collect();
-    last.into_values().filter(|&place| history.operations[place].f == "read").collect()
+    let last: BTreeMap<u32, usize> = later.map(|(index, operation)| (operation.process, index)).collect();
+    last.into_values().filter(|&index| history.operations[index].f == "read").collect()
 }
 
 /// Returns the final reads if the history ends as a Maelstrom test does: every client reads once after all other
@@ -61,16 +61,16 @@ fn last_reads(history: &History) -> Vec<usize> {
 fn closing_reads(history: &History, is_bare_log: bool) -> Option<Vec<usize>> {
     let operations = &history.operations;
     let mut last: BTreeMap<u32, usize> =
-        operations.iter().enumerate().map(|(place, operation)| (operation.process, place)).collect();
+        operations.iter().enumerate().map(|(index, operation)| (operation.process, index)).collect();
     // After an unknown outcome, the client continues under a new process number.
-    last.retain(|_, place| operations[*place].outcome != OpStatus::Unknown);
-    let first = last.values().map(|&place| operations[place].began).min()?;
-    let is_closing = |place: usize, operation: &Operation| {
+    last.retain(|_, index| operations[*index].outcome != OpStatus::Unknown);
+    let first = last.values().map(|&index| operations[index].began).min()?;
+    let is_closing = |index: usize, operation: &Operation| {
         operation.f == "read"
             && operation.began >= first
-            && last.get(&operation.process).is_none_or(|&last| last == place)
+            && last.get(&operation.process).is_none_or(|&last| last == index)
     };
-    let others = operations.iter().enumerate().filter(|&(place, operation)| !is_closing(place, operation));
+    let others = operations.iter().enumerate().filter(|&(index, operation)| !is_closing(index, operation));
     let end = others.map(|(_, operation)| operation.ended.unwrap_or(operation.began)).max()?;
     let time = |at: u32| history.times.get(at as usize).copied().flatten();
     let has_waited = match time(end).zip(time(first)) {

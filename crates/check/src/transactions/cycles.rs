@@ -18,7 +18,7 @@ impl Orders<'_> {
         for readers in readers.chunks(READERS_PER_BATCH) {
             let reach = Reach::new(&self.graph, leaving, sorted, readers);
             closing.extend(self.missed.iter().filter(|arc| {
-                readers.binary_search(&arc.from).is_ok_and(|place| reach.leads(arc.to, place))
+                readers.binary_search(&arc.from).is_ok_and(|index| reach.leads(arc.to, index))
             }));
         }
         closing.sort_by_key(|arc| self.back_in_time(arc));

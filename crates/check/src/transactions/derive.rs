@@ -83,8 +83,8 @@ impl Orders<'_> {
         if self.graph.arcs.len() - arcs > MAX_INCREMENTAL_ARCS {
             return Ok(false);
         }
-        for place in arcs..self.graph.arcs.len() {
-            let Arc { from, to, .. } = self.graph.arcs[place];
+        for index in arcs..self.graph.arcs.len() {
+            let Arc { from, to, .. } = self.graph.arcs[index];
             let target = known.places[from as usize];
             if target == u32::MAX || known.leads(to, from) {
                 return Ok(false);
@@ -118,8 +118,8 @@ impl Orders<'_> {
             return Err(Clash::OutOfBudget(text));
         }
         let mut places = vec![u32::MAX; self.graph.nodes as usize];
-        for (place, &node) in (0..).zip(&nodes) {
-            places[node as usize] = place;
+        for (index, &node) in (0..).zip(&nodes) {
+            places[node as usize] = index;
         }
         Ok(Reachability { reach: Reach::new(&self.graph, leaving, sorted, &nodes), places })
     }

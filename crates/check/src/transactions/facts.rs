@@ -332,8 +332,8 @@ impl<'a> Facts<'a> {
                     let last = odd.written[length - 1];
                     committed(self, last).and_then(|writer| match self.data {
                         Data::ListAppend => {
-                            let place = sources.written.iter().position(|&found| found == last)?;
-                            Some(Version::After(counts[place + 1]))
+                            let index = sources.written.iter().position(|&found| found == last)?;
+                            Some(Version::After(counts[index + 1]))
                         }
                         _ => Some(Version::Of(writer)),
                     })
@@ -380,43 +380,43 @@ impl<'a> Facts<'a> {
     /// Alvaro 2020, section 4).
     fn check(&mut self, key: u32, read: &Observation<'_>, sources: &ListSources) {
         let length = read.others.len();
-        let within = |place: Option<usize>| place.filter(|&place| place < length);
-        let writer = |facts: &Facts<'_>, place: usize| {
-            sources.written[place].map_or(read.reader, |found| facts.written[found].writer)
+        let within = |index: Option<usize>| index.filter(|&index| index < length);
+        let writer = |facts: &Facts<'_>, index: usize| {
+            sources.written[index].map_or(read.reader, |found| facts.written[found].writer)
         };
         let reader = read.reader;
-        if let Some(place) = within(sources.garbage) {
+        if let Some(index) = within(sources.garbage) {
             self.keep_example("garbage-read", &[reader], |facts| {
-                words::garbage(facts, reader, key, &read.others[place])
+                words::garbage(facts, reader, key, &read.others[index])
             });
         }
-        if let Some(place) = within(sources.aborted) {
-            let writer = writer(self, place);
+        if let Some(index) = within(sources.aborted) {
+            let writer = writer(self, index);
             let operations = &self.history.operations;
             if operations[reader as usize].is_before(&operations[writer as usize]) {
                 self.keep_example("unwritten-read", &[reader], |facts| {
-                    words::unwritten(facts, reader, key, &read.others[place])
+                    words::unwritten(facts, reader, key, &read.others[index])
                 });
             } else {
                 self.keep_example("G1a", &[writer, reader], |facts| {
-                    words::aborted(facts, reader, key, &read.others[place], writer)
+                    words::aborted(facts, reader, key, &read.others[index], writer)
                 });
             }
         }
-        if let Some(place) = within(sources.double) {
-            self.keep_example("duplicate-elements", &[writer(self, place), reader], |facts| {
-                words::doubled(facts, reader, key, &read.others[place])
+        if let Some(index) = within(sources.double) {
+            self.keep_example("duplicate-elements", &[writer(self, index), reader], |facts| {
+                words::doubled(facts, reader, key, &read.others[index])
             });
         }
         if read.is_stray {
             return;
         }
         if read.writes
-            && let Some(place) =
-                (0..length).find(|&place| sources.written[place].is_some() && writer(self, place) == reader)
+            && let Some(index) =
+                (0..length).find(|&index| sources.written[index].is_some() && writer(self, index) == reader)
         {
             self.keep_example("future-read", &[reader], |facts| {
-                words::future(facts, reader, key, &read.others[place])
+                words::future(facts, reader, key, &read.others[index])
             });
         }
         let last = length.checked_sub(1).and_then(|last| sources.written[last]);

@@ -71,9 +71,9 @@ impl Graph {
             starts[node] += starts[node - 1];
         }
         let mut arcs = vec![0; self.arcs.len()];
-        for (place, arc) in (0..).zip(&self.arcs) {
+        for (index, arc) in (0..).zip(&self.arcs) {
             let next = &mut starts[arc.from as usize + 1];
-            arcs[*next as usize] = place;
+            arcs[*next as usize] = index;
             *next += 1;
         }
         OutArcs { starts, arcs }
@@ -138,8 +138,8 @@ impl Reach {
     pub fn new(graph: &Graph, leaving: &OutArcs, sorted: &[u32], targets: &[u32]) -> Reach {
         let words = targets.len().div_ceil(64);
         let mut bits = vec![0; words * graph.nodes as usize];
-        for (place, &target) in targets.iter().enumerate() {
-            bits[target as usize * words + place / 64] |= 1_u64 << (place % 64);
+        for (index, &target) in targets.iter().enumerate() {
+            bits[target as usize * words + index / 64] |= 1_u64 << (index % 64);
         }
         let mut row = vec![0; words];
         for &node in sorted.iter().rev() {
@@ -204,15 +204,15 @@ impl<'g> Paths<'g> {
             if node != from && self.met[node as usize].1 < far {
                 continue;
             }
-            for &place in self.leaving.of(node) {
+            for &index in self.leaving.of(node) {
                 self.work = self.work.saturating_sub(1);
-                let arc = self.graph.arcs[place as usize];
+                let arc = self.graph.arcs[index as usize];
                 let step = u32::from(arc.why != Reason::Same && arc.to < self.graph.real);
                 let (search, known, _) = self.met[arc.to as usize];
                 if far + step >= limit || (search == self.searches && known <= far + step) {
                     continue;
                 }
-                self.met[arc.to as usize] = (self.searches, far + step, place);
+                self.met[arc.to as usize] = (self.searches, far + step, index);
                 if arc.to == from || arc.to == to {
                     continue;
                 }

@@ -252,7 +252,7 @@ impl Checker<'_> {
 
     fn evidence(&self, level: Level, time: Time, arcs: &[Arc]) -> Evidence {
         let mut cycle = edges(self.facts, level, arcs);
-        let first = cycle.iter().zip(0..).min_by_key(|(edge, _)| edge.from).map_or(0, |(_, place)| place);
+        let first = cycle.iter().zip(0..).min_by_key(|(edge, _)| edge.from).map_or(0, |(_, index)| index);
         cycle.rotate_left(first);
         let is_assumed = |arc: &Arc| matches!(arc.why, Reason::Key { certainty: Certainty::Tried, .. });
         let text = words::cycle(self.facts, &cycle, arcs.iter().any(is_assumed));

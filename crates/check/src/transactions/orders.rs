@@ -183,8 +183,8 @@ impl<'f> Orders<'f> {
             return false;
         }
         for (key, versions) in (0..).zip(&self.facts.versions) {
-            for (place, &one) in versions.loose.iter().enumerate() {
-                let others = versions.loose[place + 1..].iter();
+            for (index, &one) in versions.loose.iter().enumerate() {
+                let others = versions.loose[index + 1..].iter();
                 self.pairs.extend(others.map(|&other| Pair {
                     key,
                     writers: [one, other],

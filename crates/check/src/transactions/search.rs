@@ -167,8 +167,8 @@ impl Orders<'_> {
     fn arrange(&mut self, sorted: &[u32]) {
         let facts = self.facts;
         let mut places = vec![0; self.graph.nodes as usize];
-        for (place, &node) in (0_u32..).zip(sorted) {
-            places[node as usize] = place;
+        for (index, &node) in (0_u32..).zip(sorted) {
+            places[node as usize] = index;
         }
         for (key, versions) in (0..).zip(&facts.versions) {
             let mut order = versions.loose.clone();
@@ -205,9 +205,9 @@ impl Orders<'_> {
     fn open(&self, cycle: &[Arc]) -> Option<(usize, usize)> {
         let find = |key: u32, first: u32, second: u32| {
             let writers = [first.min(second), first.max(second)];
-            let place =
+            let index =
                 self.pairs.binary_search_by_key(&(key, writers), |pair| (pair.key, pair.writers)).ok()?;
-            (!self.pairs[place].is_settled).then_some((place, usize::from(first > second)))
+            (!self.pairs[index].is_settled).then_some((index, usize::from(first > second)))
         };
         cycle.iter().find_map(|arc| {
             let Reason::Key { relation, key, certainty: Certainty::Tried } = arc.why else { return None };
@@ -269,9 +269,9 @@ impl Orders<'_> {
             leaving = self.graph.leaving();
         }
         let mut places = vec![0; self.facts.steps.len()];
-        for (place, node) in (0..).zip(self.schedule(&leaving)) {
+        for (index, node) in (0..).zip(self.schedule(&leaving)) {
             if node < self.graph.real {
-                places[self.transaction(node) as usize] = place;
+                places[self.transaction(node) as usize] = index;
             }
         }
         places

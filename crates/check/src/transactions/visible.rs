@@ -119,10 +119,10 @@ impl Orders<'_> {
             for (key, versions) in (0..).zip(&facts.versions) {
                 self.spend((versions.reads.len() * versions.writers.len()) as u64 / 8)?;
                 for &read in &versions.reads {
-                    let Ok(place) = readers.binary_search(&read.reader) else { continue };
+                    let Ok(index) = readers.binary_search(&read.reader) else { continue };
                     let writers = versions.writers.iter().copied();
                     let writers =
-                        writers.filter(|&writer| writer != read.reader && reach.leads(writer, place));
+                        writers.filter(|&writer| writer != read.reader && reach.leads(writer, index));
                     overlooked.extend(writers.map(|writer| MissedWrite { key, read, writer }));
                 }
             }

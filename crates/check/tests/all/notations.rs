@@ -297,10 +297,10 @@ fn a_run_of_maelstrom_has_the_same_final_reads_in_every_notation() {
         for (last, expected) in [(whole, true), (stale, false)] {
             let calls = [(0, f, "7"), (1, "read", stale), (1, "read", last), (0, "read", whole)];
             let (mut edn, mut txt, mut log) = (String::new(), String::new(), HEAD.to_owned());
-            for (place, (process, f, value)) in calls.into_iter().enumerate() {
+            for (index, (process, f, value)) in calls.into_iter().enumerate() {
                 let (time, mark) =
-                    if place < 2 { (place as u64, "") } else { (10_000_000_000 + place as u64, mark) };
-                log += if place == 2 {
+                    if index < 2 { (index as u64, "") } else { (10_000_000_000 + index as u64, mark) };
+                log += if index == 2 {
                     "INFO jepsen.generator.interpreter: Waiting for recovery...\n"
                 } else {
                     ""

@@ -93,8 +93,8 @@ fn slow_values_that_differ_in_edn_differ_for_every_checker() {
         ":w",
         "\"w\"",
     ];
-    for (place, stored) in values.into_iter().enumerate() {
-        for returned in values.into_iter().skip(place + 1).take(6) {
+    for (index, stored) in values.into_iter().enumerate() {
+        for returned in values.into_iter().skip(index + 1).take(6) {
             for (model, verdict) in round_trips(stored, returned) {
                 assert_eq!(verdict.holds(), Some(false), "{stored} and {returned}, {model}");
             }

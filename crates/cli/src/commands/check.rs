@@ -188,8 +188,8 @@ fn input_name(file: &str) -> &str {
 
 /// Formats the error with the line number of the offending operation, if known.
 fn on_line(file: &read::File, error: &BadHistory) -> String {
-    let place = file.history.operations.iter().position(|operation| Some(operation.index) == error.index);
-    match place.and_then(|place| file.lines.get(place)) {
+    let index = file.history.operations.iter().position(|operation| Some(operation.index) == error.index);
+    match index.and_then(|index| file.lines.get(index)) {
         Some(line) => format!("line {line}: {}", error.text),
         None => error.to_string(),
     }
@@ -216,13 +216,13 @@ struct Answer<'a> {
 }
 
 impl Answer<'_> {
-    fn operation(&self, place: u32) -> Option<&Operation> {
-        self.history.operations.get(place as usize)
+    fn operation(&self, index: u32) -> Option<&Operation> {
+        self.history.operations.get(index as usize)
     }
 
     /// Maps a position in `history.operations` to the operation's index in the input file.
-    fn index(&self, place: u32) -> u64 {
-        self.operation(place).map_or(0, |operation| operation.index)
+    fn index(&self, index: u32) -> u64 {
+        self.operation(index).map_or(0, |operation| operation.index)
     }
 
     fn json(&self) -> Value {
@@ -243,7 +243,7 @@ impl Answer<'_> {
             .flat_map(|Evidence { operations, cycle, .. }| {
                 operations.iter().copied().chain(cycle.iter().flat_map(|edge| [edge.from, edge.to]))
             })
-            .map(|place| self.index(place))
+            .map(|index| self.index(index))
             .collect();
         let assumption = |Assumption { name, text, models }: &Assumption| {
             let models: Vec<&str> = models.iter().map(|model| model.name()).collect();
@@ -279,7 +279,7 @@ impl Answer<'_> {
             Verdict::Violated(Evidence { anomaly, text, operations, cycle }) => Some(json!({
                 "anomaly": anomaly,
                 "text": text,
-                "operations": operations.iter().map(|&place| self.index(place)).collect::<Vec<_>>(),
+                "operations": operations.iter().map(|&index| self.index(index)).collect::<Vec<_>>(),
                 "edges": cycle.iter().map(edge).collect::<Vec<_>>(),
             })),
         }
@@ -295,9 +295,9 @@ impl Answer<'_> {
             self.seconds
         )?;
         let width = self.report.verdicts.iter().map(|(model, _)| model.name().len()).max().unwrap_or(0);
-        for (place, (model, verdict)) in self.report.verdicts.iter().enumerate() {
+        for (index, (model, verdict)) in self.report.verdicts.iter().enumerate() {
             // One anomaly often violates several models, so print its evidence only once.
-            let earlier = &self.report.verdicts[..place];
+            let earlier = &self.report.verdicts[..index];
             match earlier.iter().find(|(_, other)| other == verdict && other.holds() == Some(false)) {
                 Some((other, _)) => writeln!(out, "{model:width$}  violated, as {other} is")?,
                 None => self.print_verdict(*model, width, verdict, out)?,

@@ -143,15 +143,15 @@ fn list_solving_faults(
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
     let scenes = labs::Scenes::new(lab, registry);
-    for (place, step) in lab.steps.iter().enumerate() {
+    for (index, step) in lab.steps.iter().enumerate() {
         let Some(task) = &step.task else { continue };
-        writeln!(out, "{source}:{}: step {}: {}", step.line, place + 1, task.goal)?;
-        match scenes.solving_faults(place) {
+        writeln!(out, "{source}:{}: step {}: {}", step.line, index + 1, task.goal)?;
+        match scenes.solving_faults(index) {
             Ok(faults) if faults.is_empty() => writeln!(out, "    no single crash or isolation solves it")?,
             Ok(faults) => writeln!(out, "    {}", faults.join("\n    "))?,
             Err(why) => writeln!(out, "    not tried: {why}")?,
         }
-        for variation in scenes.solving_variations(place).unwrap_or_default() {
+        for variation in scenes.solving_variations(index).unwrap_or_default() {
             writeln!(out, "    {variation}")?;
         }
     }

@@ -63,15 +63,15 @@ pub(super) fn run(
     let registry = &[registry, &[log::ENTRY, lightcone_sketch::ENTRY]].concat()[..];
     match command {
         LectureCommand::List => {
-            for (place, lecture) in course().iter().enumerate() {
-                writeln!(streams.out, "course-{}  {}", place + 1, summary(lecture))?;
+            for (index, lecture) in course().iter().enumerate() {
+                writeln!(streams.out, "course-{}  {}", index + 1, summary(lecture))?;
             }
         }
         LectureCommand::Check { lecture } => {
             let (lecture, _) = open(registry, lecture, streams)?;
             writeln!(streams.out, "{}", summary(&lecture))?;
-            for (place, item) in lecture.items.iter().enumerate() {
-                writeln!(streams.out, "{:>3}  {:<6}  {}", place + 1, item.keyword(), item.label())?;
+            for (index, item) in lecture.items.iter().enumerate() {
+                writeln!(streams.out, "{:>3}  {:<6}  {}", index + 1, item.keyword(), item.label())?;
             }
         }
         LectureCommand::Link { lecture } => {
@@ -120,15 +120,15 @@ fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> 
         offsets.extend(lines.iter().map(|&line| line + blanks_after(line)));
         (lecture, lines.iter().map(|line| format!("{source}:{line}")).collect())
     };
-    for (index, (item, place)) in lecture.items.iter().zip(&places).enumerate() {
+    for (index, (item, position)) in lecture.items.iter().zip(&places).enumerate() {
         for warning in item.warnings(registry) {
-            let place = match (item, offsets.get(index)) {
+            let position = match (item, offsets.get(index)) {
                 (Item::Sketch(_), Some(offset)) => format!("{source}: line {}", offset + warning.line),
-                _ => format!("{place}: line {} of the sketch", warning.line),
+                _ => format!("{position}: line {} of the sketch", warning.line),
             };
-            writeln!(streams.err, "lightcone: {place}: {}", warning.text)?;
+            writeln!(streams.err, "lightcone: {position}: {}", warning.text)?;
         }
-        item.story(registry).or_else(|why| Failure::bad(format!("{place}: {why}")))?;
+        item.story(registry).or_else(|why| Failure::bad(format!("{position}: {why}")))?;
     }
     Ok((lecture, places))
 }

@@ -8,8 +8,8 @@ use lightcone_sim::protocol::TRANSPORT;
 use crate::failure::{Code, Failure};
 
 pub(super) fn run(registry: &[ProtocolEntry], out: &mut dyn Write) -> Result<Code, Failure> {
-    for (place, entry) in registry.iter().enumerate() {
-        if place > 0 {
+    for (index, entry) in registry.iter().enumerate() {
+        if index > 0 {
             writeln!(out)?;
         }
         writeln!(out, "{}  {}. {}", entry.name, entry.title, entry.summary)?;

@@ -111,7 +111,7 @@ fn slow_however_many_threads_there_are_the_answer_is_the_same() {
         said.out
             .lines()
             .enumerate()
-            .filter(|(place, _)| *place != 1)
+            .filter(|(index, _)| *index != 1)
             .map(|(_, line)| line.to_owned())
             .collect::<Vec<_>>()
     };

@@ -182,7 +182,7 @@ fn names_stand_for_nodes_once_the_flags_have_set_the_tiers() {
     let read: Value =
         serde_json::from_str(&printed(&[&["scenario", file.path()], &flags[..]].concat())).unwrap();
     let script = &read["script"];
-    assert_eq!([0, 1, 2].map(|place| &script[place]["node"]), ["A", "B", "D"]);
+    assert_eq!([0, 1, 2].map(|index| &script[index]["node"]), ["A", "B", "D"]);
     assert_eq!(script[2]["at"], 5_000_000);
     assert_eq!(script[3]["groups"], json!([["B"], ["C", "c1"]]));
     assert!(read["clocks"]["C"].is_object() && read["workload"]["mode"]["poisson"] == 7);

@@ -55,8 +55,8 @@ pub(crate) fn attempt(
             let first = 2 + dice.below(events.len() - 5);
             let times = NODES.map(|_| first + dice.below(4));
             let _ = writeln!(sketch, "cut P@{} Q@{} R@{}{ASKING}", times[0], times[1], times[2]);
-            let inside = (0..events.len()).filter(|&place| place < times[events[place].lane]);
-            let inside: Vec<String> = inside.map(|place| events[place].name.to_string()).collect();
+            let inside = (0..events.len()).filter(|&index| index < times[events[index].lane]);
+            let inside: Vec<String> = inside.map(|index| events[index].name.to_string()).collect();
             let _ = write!(description, " The cut holds {}.", inside.join(", "));
             let question = "The cut holds the events before its dashed line. Is it consistent?";
             (question.to_owned(), vec![cut_question(&events, trace, times, is_yes)?])
@@ -69,14 +69,14 @@ fn random_events(messages: usize, dice: &mut Dice) -> Vec<Event> {
     let (mut events, mut under_way, mut counts) = (Vec::new(), Vec::new(), [0; NODES.len()]);
     let (count, mut unsent) = (2 * messages + 1, messages);
     let local = dice.below(count);
-    for (place, name) in (0..count).zip('a'..) {
-        let (lane, sender) = if place == local {
+    for (position, name) in (0..count).zip('a'..) {
+        let (lane, sender) = if position == local {
             (dice.below(NODES.len()), None)
         } else if unsent == 0 || dice.below(3) < under_way.len() {
             under_way.remove(dice.below(under_way.len()))
         } else {
             let lane = dice.below(NODES.len());
-            under_way.push(((lane + 1 + dice.below(NODES.len() - 1)) % NODES.len(), Some(place)));
+            under_way.push(((lane + 1 + dice.below(NODES.len() - 1)) % NODES.len(), Some(position)));
             unsent -= 1;
             (lane, None)
         };
@@ -144,7 +144,7 @@ fn clock_blanks(events: &[Event], form: Form, clock: impl Fn(EventId) -> Vec<u32
         let adds = if form == Form::Vector { "adds 1 to its own entry" } else { "adds 1" };
         let mut why = format!("{node} has {} before {}, and {adds}.", format_clock(&before), event.name);
         let mut traps = vec![(plus(&right, -1), "Did not add 1")];
-        if let Some(sender) = event.sender.map(|place| &events[place]) {
+        if let Some(sender) = event.sender.map(|position| &events[position]) {
             let sent = clock(sender.id);
             let each = if form == Form::Vector { " of each entry" } else { "" };
             why = format!(
@@ -156,7 +156,8 @@ fn clock_blanks(events: &[Event], form: Form, clock: impl Fn(EventId) -> Vec<u32
             traps.insert(0, (plus(&before, 1), "Ignored the message's clock"));
             traps.push((plus(&sent, 1), "Ignored the receiver's own clock"));
         }
-        let marks = Marks::around(event.sender.map(|place| events[place].id).into_iter().chain([event.id]));
+        let marks =
+            Marks::around(event.sender.map(|position| events[position].id).into_iter().chain([event.id]));
         Blank { label: event.name.to_string(), form, answer: format_clock(&right), why, traps, marks }
     };
     let blanks: Vec<Blank> = events.iter().map(blank).collect();
@@ -192,7 +193,7 @@ fn path<'a>(events: &'a [Event], trace: &Trace, first: &Event, last: &'a Event) 
     let is_reached = |event: &&Event| event.id == first.id || trace.happens_before(first.id, event.id);
     let back = |event: &&Event| {
         let before = events.iter().find(|it| it.lane == event.lane && it.id.index + 1 == event.id.index);
-        before.into_iter().chain(event.sender.map(|place| &events[place])).find(is_reached)
+        before.into_iter().chain(event.sender.map(|index| &events[index])).find(is_reached)
     };
     let mut path = std::iter::successors(Some(last), back).collect_vec();
     path.reverse();
@@ -202,14 +203,14 @@ fn path<'a>(events: &'a [Event], trace: &Trace, first: &Event, last: &'a Event) 
 /// Builds the question for the cut that crosses each lane at its entry in `times`. Returns `None` if the three times
 /// are equal, no message crosses the cut, or its consistency differs from `is_yes`.
 fn cut_question(events: &[Event], trace: &Trace, times: [usize; 3], is_yes: bool) -> Option<Blank> {
-    let holds = |place: usize| place < times[events[place].lane];
+    let holds = |index: usize| index < times[events[index].lane];
     let count =
-        |lane| (0..events.len()).filter(|&place| events[place].lane == lane && holds(place)).count() as u32;
+        |lane| (0..events.len()).filter(|&index| events[index].lane == lane && holds(index)).count() as u32;
     // A cut that crosses all lanes at the same time is always consistent.
     if trace.is_consistent(&[0, 1, 2].map(count)) != is_yes || times.iter().all(|&time| time == times[0]) {
         return None;
     }
-    let mut messages = (0..events.len()).filter_map(|place| Some((events[place].sender?, place)));
+    let mut messages = (0..events.len()).filter_map(|index| Some((events[index].sender?, index)));
     let (from, to) = messages.find(|&(from, to)| holds(from) == is_yes && holds(to) != is_yes)?;
     let marks = Marks::around([events[from].id, events[to].id]);
     let (from, to) = (events[from].name, events[to].name);

@@ -134,8 +134,8 @@ impl Exercise {
 
     /// Returns only the first mistake, since later ones often follow from it. `answers` is in the order of the blanks.
     pub fn first_mistake(&self, answers: &[String]) -> Option<&'static str> {
-        let given = |place: usize| answers.get(place).map_or("", String::as_str);
-        self.blanks.iter().enumerate().find_map(|(place, blank)| blank.mistake(given(place)))
+        let given = |index: usize| answers.get(index).map_or("", String::as_str);
+        self.blanks.iter().enumerate().find_map(|(index, blank)| blank.mistake(given(index)))
     }
 
     pub fn answers(&self) -> Vec<String> {

@@ -39,8 +39,8 @@ impl Grades {
     pub(crate) fn add(&mut self, row: Row) {
         if self.rows.iter().all(|other| other.file != row.file || other.work != row.work) {
             let key = (sort_key(&row.work.name), &row.file);
-            let place = self.rows.partition_point(|other| (sort_key(&other.work.name), &other.file) <= key);
-            self.rows.insert(place, row);
+            let index = self.rows.partition_point(|other| (sort_key(&other.work.name), &other.file) <= key);
+            self.rows.insert(index, row);
         }
     }
 
@@ -60,10 +60,10 @@ impl Grades {
     }
 
     /// A row's name, with its file if another row has the same name.
-    pub fn label(&self, place: usize) -> String {
-        let Row { work, file, .. } = &self.rows[place];
+    pub fn label(&self, index: usize) -> String {
+        let Row { work, file, .. } = &self.rows[index];
         let neighbours =
-            [place.checked_sub(1), Some(place + 1)].into_iter().filter_map(|other| self.rows.get(other?));
+            [index.checked_sub(1), Some(index + 1)].into_iter().filter_map(|other| self.rows.get(other?));
         let is_shared =
             neighbours.map(|row| row.work.name.to_lowercase()).any(|name| name == work.name.to_lowercase());
         if is_shared { format!("{} ({file})", work.name) } else { work.name.clone() }

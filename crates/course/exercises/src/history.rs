@@ -19,8 +19,8 @@ pub(crate) fn attempt(operations: usize, is_yes: bool, dice: &mut Dice) -> Optio
     let question =
         Question { models: vec![Model::Linearizable], ..Question::all(runs::data(&recorded.history)?) };
     let report = judge(&recorded.history, &question).ok()?;
-    let name = |place: u32| {
-        let id = *recorded.ids.get(place as usize)?;
+    let name = |index: u32| {
+        let id = *recorded.ids.get(index as usize)?;
         let (request, result) = session.op(id)?;
         let node = NODES.get(session.trace().nodes().index(id.client)?)?;
         Some(match request.split_whitespace().nth(2) {

@@ -25,14 +25,14 @@ impl Marks {
 
     /// The order that explains a history, or the calls that contradict each other. `calls` are its operations.
     pub fn of_verdict(verdict: &Verdict, calls: &[OpId]) -> Marks {
-        let bar = |place: u32| Target::Op(calls[place as usize]);
+        let bar = |index: u32| Target::Op(calls[index as usize]);
         match verdict {
             Verdict::Unknown(_) => Marks::default(),
             Verdict::Holds(points) => {
                 Marks { order: points.iter().map(|point| bar(point.operation)).collect(), ..Marks::default() }
             }
             Verdict::Violated(Evidence { operations, cycle, .. }) => Marks {
-                rings: operations.iter().map(|&place| bar(place)).collect(),
+                rings: operations.iter().map(|&index| bar(index)).collect(),
                 arrows: cycle
                     .iter()
                     .map(|edge| (bar(edge.from), bar(edge.to), label(edge.relation)))

@@ -59,13 +59,13 @@ pub fn svg(exercise: &AnyExercise, version: usize, side: Side) -> String {
 }
 
 fn blanks(page: &mut String, y: f64, exercise: &Exercise, is_key: bool) {
-    for (place, blank) in exercise.blanks.iter().enumerate() {
+    for (index, blank) in exercise.blanks.iter().enumerate() {
         let answer = match blank.form {
             _ if is_key => &blank.answer,
             Form::YesNo => "yes / no",
             Form::Number | Form::Vector => "_________",
         };
-        let at = (MARGIN + (place % COLUMNS) as f64 * 120.0, y + (place / COLUMNS) as f64 * 34.0);
+        let at = (MARGIN + (index % COLUMNS) as f64 * 120.0, y + (index / COLUMNS) as f64 * 34.0);
         let colon = if blank.label.ends_with('?') { "" } else { ":" };
         text(page, at, 15, &format!("{}{colon} {answer}", blank.label));
     }

@@ -163,11 +163,11 @@ impl<'a> Archive<'a> {
         let mut parts: Vec<Unpacked> = shares.iter().map(|share| self.unpack_share(share, equal)).collect();
         let mut left = parts.iter().filter(|part| !part.is_cut).fold(room, Room::without);
 
-        let large: Vec<usize> = (0..parts.len()).filter(|&place| parts[place].is_cut).collect();
-        for (done, &place) in large.iter().enumerate() {
-            parts[place].files.clear();
-            parts[place] = self.unpack_share(&shares[place], left.divided(large.len() - done));
-            left = left.without(&parts[place]);
+        let large: Vec<usize> = (0..parts.len()).filter(|&index| parts[index].is_cut).collect();
+        for (done, &index) in large.iter().enumerate() {
+            parts[index].files.clear();
+            parts[index] = self.unpack_share(&shares[index], left.divided(large.len() - done));
+            left = left.without(&parts[index]);
         }
         Ok(parts.into_iter().fold(Unpacked::default(), Unpacked::join))
     }

@@ -60,7 +60,7 @@ impl Answers {
         if answers.are_listed() && block.choice.len() < 2 {
             return Err(TextError::new("a prediction has at least two choices"));
         }
-        for (place, choice) in block.choice.iter().enumerate() {
+        for (index, choice) in block.choice.iter().enumerate() {
             let bad =
                 |why: &str| TextError::new(format!("“{}”: {why}", choice.text)).near(source, &choice.text);
             match (answers.are_listed(), choice.is.is_empty()) {
@@ -74,7 +74,7 @@ impl Answers {
                 if let Some(form) = answers.expected_form(input) {
                     return Err(bad(&format!("`{input}` is not {form}")));
                 }
-                if answers.find(input) != Some(place) {
+                if answers.find(input) != Some(index) {
                     return Err(bad(&format!("`{input}` already stands for an earlier choice")));
                 }
             }

@@ -12,8 +12,8 @@ pub(crate) fn count<'a>(entries: impl Iterator<Item = &'a Entry>) -> usize {
     let mut open: Vec<&Entry> = Vec::new();
     let mut changes = 0;
     for entry in distinct_edits(entries) {
-        if let Some(place) = open.iter().position(|first| are_a_pair(first, entry)) {
-            open.remove(place);
+        if let Some(index) = open.iter().position(|first| are_a_pair(first, entry)) {
+            open.remove(index);
         } else {
             open.push(entry);
             changes += 1;

@@ -18,7 +18,7 @@ pub struct StepChart {
     /// Whether the chart is in [`Step::after`](crate::Step::after) rather than in the step's prose.
     pub is_after: bool,
     /// The number of text blocks before the chart.
-    pub place: usize,
+    pub index: usize,
     expect: Vec<Expect>,
 }
 
@@ -68,7 +68,7 @@ impl StepChart {
                 return Err(TextError::new(form).near(source, "expect"));
             }
         }
-        Ok(StepChart { chart, is_after, place, expect })
+        Ok(StepChart { chart, is_after, index: place, expect })
     }
 
     pub fn computed(&self, scenario: &Scenario, registry: &[ProtocolEntry]) -> Result<Job, String> {

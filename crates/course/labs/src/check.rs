@@ -49,9 +49,9 @@ pub fn check_strictly(lab: &Lab, registry: &[ProtocolEntry]) -> CheckReport {
 pub fn audit(lab: &Lab, registry: &[ProtocolEntry]) -> Vec<Claim> {
     let scenes = Scenes::new(lab, registry);
     let mut claims = Vec::new();
-    for (place, step) in lab.steps.iter().enumerate() {
+    for (index, step) in lab.steps.iter().enumerate() {
         let claim = |text| Claim { step: step.title.clone(), line: step.line, text, holds: false };
-        claims.extend(scenes.findings(place).into_iter().map(claim));
+        claims.extend(scenes.findings(index).into_iter().map(claim));
     }
     claims
 }
@@ -59,11 +59,11 @@ pub fn audit(lab: &Lab, registry: &[ProtocolEntry]) -> Vec<Claim> {
 fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckReport {
     let scenes = Scenes::new(lab, registry);
     let mut checked = CheckReport::default();
-    for (place, step) in lab.steps.iter().enumerate() {
+    for (index, step) in lab.steps.iter().enumerate() {
         let mut say = |holds, text: String| {
             checked.claims.push(Claim { step: step.title.clone(), line: step.line, text, holds });
         };
-        let scenario = lab.scenario_of(place);
+        let scenario = lab.scenario_of(index);
         let session = match scenes.runs.of(scenario) {
             Ok(session) => session,
             Err(why) => {
@@ -99,11 +99,11 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
             say(!judge.holds(&task.when, end(&*session)), format!("not done by itself: {}", task.goal));
             solved(task, &scenes.runs, scenario, &mut say);
         }
-        let mut faults = scenes.faults(place, is_strict);
-        faults.extend(scenes.missing_marks(place));
-        faults.extend(scenes.stray_pause(place));
+        let mut faults = scenes.faults(index, is_strict);
+        faults.extend(scenes.missing_marks(index));
+        faults.extend(scenes.stray_pause(index));
         faults.extend(bad_endings(step, scenario));
-        faults.extend(unanswered_ask_errors(&scenes, step, place));
+        faults.extend(unanswered_ask_errors(&scenes, step, index));
         if is_strict && faults.is_empty() {
             say(true, "its scenes keep the strict rules".to_owned());
         }
@@ -113,12 +113,12 @@ fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckRepor
 }
 
 /// An error message for each `ask` key of a step whose question has no answer in the step's scene.
-fn unanswered_ask_errors(scenes: &Scenes<'_>, step: &Step, place: usize) -> Vec<String> {
+fn unanswered_ask_errors(scenes: &Scenes<'_>, step: &Step, index: usize) -> Vec<String> {
     let of_answer = step.prediction.as_ref().and_then(|prediction| prediction.outcome.question);
     let fault = |(beat, question): (StepBeat, Option<Question>)| {
         let text =
             format!("`ask = \"{}\"` names nothing that the run has by this step's playhead", question?);
-        scenes.at(place, beat).ok()?.answer().is_none().then_some(text)
+        scenes.at(index, beat).ok()?.answer().is_none().then_some(text)
     };
     [(StepBeat::Tell, step.look.question()), (StepBeat::Answer, of_answer)]
         .into_iter()

@@ -30,7 +30,7 @@ pub struct Control {
     /// Whether the control is in [`Step::after`](crate::Step::after) rather than in the step's prose.
     pub is_after: bool,
     /// The number of text blocks before the control.
-    pub place: usize,
+    pub index: usize,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -175,7 +175,7 @@ impl Control {
             others().next().transpose()?;
         }
         let is_slider = block.from.is_some();
-        Ok(Control { label: block.label, is_slider, settings, initial, report, is_after, place })
+        Ok(Control { label: block.label, is_slider, settings, initial, report, is_after, index: place })
     }
 }
 
@@ -237,8 +237,8 @@ fn settings(block: &ControlBlock) -> Result<Vec<Setting>, TextError> {
     if !block.names.is_empty() && block.names.len() != values.len() {
         return Err(TextError::new(format!("`names` must name all {} values", values.len())));
     }
-    let setting = |(place, (name, value)): (usize, (String, Value))| Setting {
-        name: block.names.get(place).cloned().unwrap_or_else(|| with_unit(name)),
+    let setting = |(index, (name, value)): (usize, (String, Value))| Setting {
+        name: block.names.get(index).cloned().unwrap_or_else(|| with_unit(name)),
         change: Change::Value(block.key.clone().unwrap_or_default(), value),
     };
     Ok(values.into_iter().enumerate().map(setting).collect())
@@ -272,7 +272,7 @@ fn range(
             MAX_SETTINGS - 1
         )));
     }
-    let at = |place: u32| numeric_setting(first + f64::from(place) * step, from.is_str(), block.factor);
+    let at = |index: u32| numeric_setting(first + f64::from(index) * step, from.is_str(), block.factor);
     Ok((0..=steps as u32).map(at).collect())
 }
 

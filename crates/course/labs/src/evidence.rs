@@ -69,7 +69,7 @@ impl Judge<'_> {
         let key = |id: EventId| trace.event(id).map_or(Key::START, |event| event.key);
         let differs = |id: &EventId| self.holds(fact.predicate, key(*id)) != fact.holds;
         let stride = events.len().div_ceil(SAMPLES).max(1);
-        let before = (0..events.len()).step_by(stride).rev().find(|&place| differs(&events[place]))?;
+        let before = (0..events.len()).step_by(stride).rev().find(|&index| differs(&events[index]))?;
         let stretch = &events[before..events.len().min(before + stride)];
         let id = *events.get(before + stretch.partition_point(differs))?;
         // Ignore the change from "no state" to a node's initial state at startup.

@@ -57,10 +57,10 @@ impl Scenes<'_> {
     /// settings.
     fn switched(&self, step: usize, of: &Step) -> Vec<Scenario> {
         let mut scenarios = Vec::new();
-        for (place, switch) in of.controls.iter().enumerate().filter(|(_, control)| !control.is_slider) {
+        for (index, switch) in of.controls.iter().enumerate().filter(|(_, control)| !control.is_slider) {
             let mut settings: Vec<usize> = of.controls.iter().map(|control| control.initial).collect();
             for setting in (0..switch.settings.len()).filter(|&setting| setting != switch.initial) {
-                settings[place] = setting;
+                settings[index] = setting;
                 scenarios.extend(self.lab.controlled(step, &settings, self.runs.registry));
             }
         }

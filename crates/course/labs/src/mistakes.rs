@@ -15,18 +15,18 @@ impl Scenes<'_> {
     pub fn mistake(&self, step: usize, answer: &str) -> Option<Scene> {
         let question = self.lab.steps.get(step)?.prediction.as_ref()?;
         let right = self.right(step).ok()?;
-        let Some(place) = question.choice_of(answer) else {
+        let Some(index) = question.choice_of(answer) else {
             let mark = answer.parse().ok().filter(|_| question.kind().is_pointed())?;
             return self.pointed_at(step, mark);
         };
 
-        let choice = &question.choices[place];
+        let choice = &question.choices[index];
         match &choice.when {
             _ if choice == right => None,
             _ if choice.given != right.given => self.choice(step, choice).ok(),
             Predicate::ConsistentCut(_) => self.choice(step, choice).ok(),
             Predicate::HappensBefore(claim) => self.at(step, StepBeat::Answer).ok()?.with_order(claim),
-            _ => self.pointed_at(step, question.mark_of(place)?),
+            _ => self.pointed_at(step, question.mark_of(index)?),
         }
     }
 

@@ -27,7 +27,7 @@ impl<'a> Runs<'a> {
     pub fn of(&self, scenario: &Scenario) -> Result<Rc<dyn Session>, String> {
         let mut kept = self.kept.borrow_mut();
         let session = match kept.iter().position(|(known, _)| known == scenario) {
-            Some(place) => kept.remove(place).1,
+            Some(index) => kept.remove(index).1,
             None => Rc::from(run(protocol_of(scenario, self.registry)?, scenario)?),
         };
         if kept.len() == MAX_CACHED_RUNS {

@@ -356,8 +356,8 @@ impl<'a> Scenes<'a> {
     /// Returns the index of the step whose `look` frames this step's picture: the latest one up to `step` that sets a
     /// scenario, time, selection or focus.
     pub(crate) fn aimed(&self, step: usize) -> usize {
-        let aims = |place: &usize| {
-            let Step { look, scenario, .. } = &self.lab.steps[*place];
+        let aims = |index: &usize| {
+            let Step { look, scenario, .. } = &self.lab.steps[*index];
             scenario.is_some()
                 || look.at.or(look.from).or(look.to).is_some()
                 || look.select.is_some()
@@ -506,7 +506,7 @@ fn is_found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> bool {
 }
 
 pub(crate) fn all_found(run: &dyn Session, subjects: &[String], span: (Ns, Ns)) -> Vec<String> {
-    let once = subjects.iter().enumerate().filter(|&(place, subject)| !subjects[..place].contains(subject));
+    let once = subjects.iter().enumerate().filter(|&(index, subject)| !subjects[..index].contains(subject));
     once.map(|(_, subject)| subject).filter(|subject| is_found(run, subject, span)).cloned().collect()
 }
 

@@ -71,13 +71,13 @@ impl<'a> Sequel<'a> {
         let is_notable = |&it: &Episode<'_>| {
             it.rank() != Rank::Background && (self.decisive.is_none() || self.differs(it))
         };
-        let Some(place) = all.iter().rposition(decides).or_else(|| all.iter().rposition(is_notable)) else {
+        let Some(index) = all.iter().rposition(decides).or_else(|| all.iter().rposition(is_notable)) else {
             return Vec::new();
         };
 
-        let last = all[place];
+        let last = all[index];
         let title = last.heading(self.run).title;
-        all.truncate(place);
+        all.truncate(index);
         all.retain(|&it| {
             it.rank() != Rank::Background && self.differs(it) && it.heading(self.run).title != title
         });

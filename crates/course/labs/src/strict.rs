@@ -19,18 +19,18 @@ type NamedScenes = Vec<(&'static str, Scene)>;
 
 impl Scenes<'_> {
     /// Returns one sentence per problem in a step's scenes.
-    pub(crate) fn faults(&self, place: usize, is_strict: bool) -> Vec<String> {
-        let step = &self.lab.steps[place];
+    pub(crate) fn faults(&self, index: usize, is_strict: bool) -> Vec<String> {
+        let step = &self.lab.steps[index];
         let names_board = step.look.board.is_some() || step.outcomes().any(|it| it.board.is_some());
         if !is_strict && !names_something(step) && !names_board {
             return Vec::new();
         }
-        let scenes = self.named(place);
+        let scenes = self.named(index);
         let mut faults = Vec::new();
         for (block, scene) in &scenes {
             let mut wrong: Vec<String> = not_found(scene).into_iter().collect();
             if is_strict && wrong.is_empty() && shows_diagram(step) {
-                let aimed = &self.lab.steps[self.aimed(place)];
+                let aimed = &self.lab.steps[self.aimed(index)];
                 let may_be_crowded = step.look.crowded.is_some() || aimed.look.crowded.is_some();
                 wrong.extend(crowded_focus_error(scene).filter(|_| !may_be_crowded));
                 wrong.extend(layout_flaw_errors(step, scene));
@@ -43,19 +43,19 @@ impl Scenes<'_> {
         faults.extend(
             illustration.zip(scenes.first()).and_then(|(it, (_, scene))| it.check(&*scene.run).err()),
         );
-        faults.extend(self.dead_focus_links(place, &scenes));
+        faults.extend(self.dead_focus_links(index, &scenes));
         if is_strict {
-            faults.extend(self.given_away(place));
-            faults.extend(self.opens_late(place));
+            faults.extend(self.given_away(index));
+            faults.extend(self.opens_late(index));
         }
         faults
     }
 
     /// Returns one sentence for each finding of the audit in a step's diagrams.
-    pub(crate) fn findings(&self, place: usize) -> Vec<String> {
-        let step = &self.lab.steps[place];
+    pub(crate) fn findings(&self, index: usize) -> Vec<String> {
+        let step = &self.lab.steps[index];
         let mut findings = Vec::new();
-        for (block, scene) in self.named(place).iter().filter(|_| shows_diagram(step)) {
+        for (block, scene) in self.named(index).iter().filter(|_| shows_diagram(step)) {
             for (screen, room) in screens(step) {
                 let (layout, frame) = scene.framed(room);
                 let report = audit::diagram(&layout.scene(&*scene.run, &frame), &layout, &*scene.run, &frame);
@@ -67,8 +67,8 @@ impl Scenes<'_> {
     }
 
     /// Returns a step's scenes. Skips those that fail to build, since the claim check reports them.
-    fn named(&self, place: usize) -> NamedScenes {
-        let step = &self.lab.steps[place];
+    fn named(&self, index: usize) -> NamedScenes {
+        let step = &self.lab.steps[index];
         let named = |beat| match beat {
             StepBeat::Answer => Some(("the answer", beat)),
             StepBeat::Solution => Some(("the solution", beat)),
@@ -77,17 +77,17 @@ impl Scenes<'_> {
         let beats =
             [("`look`", StepBeat::Tell)].into_iter().chain(step.beats().into_iter().filter_map(named));
         let pauses = (0..step.pauses().len())
-            .filter_map(|pause| Some(("a pause", self.until(place, Some(pause)).ok()?)));
-        beats.filter_map(|(name, beat)| Some((name, self.at(place, beat).ok()?))).chain(pauses).collect()
+            .filter_map(|pause| Some(("a pause", self.until(index, Some(pause)).ok()?)));
+        beats.filter_map(|(name, beat)| Some((name, self.at(index, beat).ok()?))).chain(pauses).collect()
     }
 
     /// Links in a step's text whose subjects are in none of its scenes.
-    fn dead_focus_links(&self, place: usize, scenes: &NamedScenes) -> Vec<String> {
-        let step = &self.lab.steps[place];
-        let intro = self.lab.intro.iter().filter(|_| place == 0);
+    fn dead_focus_links(&self, index: usize, scenes: &NamedScenes) -> Vec<String> {
+        let step = &self.lab.steps[index];
+        let intro = self.lab.intro.iter().filter(|_| index == 0);
         let blocks = intro.chain(&step.prose).chain(&step.after);
         let dead = |subjects: &[String]| {
-            let on = self.link_subjects(place, subjects);
+            let on = self.link_subjects(index, subjects);
             let whys = scenes.iter().map(|(_, scene)| {
                 let focus = within(on.clone(), scene.span);
                 why_not_found(&*scene.run, &focus).or_else(|| off_board(step, scene, &focus))
@@ -99,11 +99,11 @@ impl Scenes<'_> {
     }
 
     /// Reports a question whose answer is already visible, in this step or the previous one.
-    fn given_away(&self, place: usize) -> Option<String> {
-        let question = self.lab.steps[place].prediction.as_ref().filter(|question| !question.reading)?;
+    fn given_away(&self, index: usize) -> Option<String> {
+        let question = self.lab.steps[index].prediction.as_ref().filter(|question| !question.reading)?;
         // Skip "what if" answers: they are decided in a different run, so this picture cannot reveal them.
-        let right = self.right(place).ok().filter(|right| right.given.is_empty())?;
-        let scene = self.at(place, StepBeat::Ask).ok()?;
+        let right = self.right(index).ok().filter(|right| right.given.is_empty())?;
+        let scene = self.at(index, StepBeat::Ask).ok()?;
         let run = &*scene.run;
         let judge = Judge::new(run, &run.scenario().script);
         let is_visible = |seen: Key| {
@@ -131,7 +131,7 @@ impl Scenes<'_> {
                 decided()
             ));
         }
-        let before = self.named(place.checked_sub(1)?);
+        let before = self.named(index.checked_sub(1)?);
         let same = before.iter().filter(|(_, earlier)| earlier.run.scenario() == run.scenario());
         let seen = same.map(|(_, earlier)| shown_until(earlier)).max().filter(|&seen| is_visible(seen))?;
         Some(format!(
@@ -143,10 +143,10 @@ impl Scenes<'_> {
         ))
     }
 
-    fn opens_late(&self, place: usize) -> Option<String> {
-        let task = self.lab.steps[place].task.as_ref().filter(|task| task.kind == TaskKind::Challenge)?;
+    fn opens_late(&self, index: usize) -> Option<String> {
+        let task = self.lab.steps[index].task.as_ref().filter(|task| task.kind == TaskKind::Challenge)?;
         let first = task.solution.iter().map(|entry| entry.at).min()?;
-        let opens = self.at(place, StepBeat::Goal).ok()?.playhead.at;
+        let opens = self.at(index, StepBeat::Goal).ok()?.playhead.at;
         (opens > first).then(|| {
             format!("the challenge opens at {opens}, after its solution's first entry at {first}. Set `at` to {first} or earlier")
         })

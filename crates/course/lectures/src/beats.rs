@@ -217,8 +217,8 @@ pub fn step_text(lab: &Lab, index: usize, registry: &[ProtocolEntry]) -> Vec<Str
     if let Some(prediction) = &step.prediction {
         all.push(prediction.question.clone());
         let right = answers(lab, index, registry);
-        all.extend(prediction.for_audience().into_iter().map(|(place, choice)| {
-            let sign = if right.get(place) == Some(&true) { "✓" } else { "✗" };
+        all.extend(prediction.for_audience().into_iter().map(|(position, choice)| {
+            let sign = if right.get(position) == Some(&true) { "✓" } else { "✗" };
             let stop = if choice.text.ends_with(['.', '?', '!']) { "" } else { "." };
             format!("{sign} {}{stop} {}", choice.text, choice.because)
         }));

@@ -78,12 +78,12 @@ fn of_story(item: &Item, story: &Story) -> Result<Vec<Page>, String> {
     if text_px >= LEGIBLE_PX || matches!(item, Item::Sketch(_)) || stops.is_empty() {
         return Ok(vec![whole]);
     }
-    let scene = |(place, stop): (usize, &&Stop)| {
+    let scene = |(index, stop): (usize, &&Stop)| {
         // Start the picture three beats earlier, since consecutive beats can be too close together to show anything.
-        let from = place.checked_sub(3).map(|earlier| moment(stops[earlier]).at);
+        let from = index.checked_sub(3).map(|earlier| moment(stops[earlier]).at);
         let focus = Focus { on: Vec::new(), from, to: Some(moment(stop).at) };
         Ok(Page {
-            context: format!("scene {} of {}", place + 1, stops.len()),
+            context: format!("scene {} of {}", index + 1, stops.len()),
             text: explain_last_event(run, moment(stop)).into_iter().collect(),
             ..page(stop, Some(focus))?.0
         })
@@ -103,17 +103,17 @@ fn explain_last_event(run: &dyn Session, now: Key) -> Option<String> {
 
 /// A step's scene with its question or task, then the answer and the solution, then its tables and charts.
 fn of_step(beat: &LabBeat, scenes: &Scenes<'_>, registry: &[ProtocolEntry]) -> Result<Vec<Page>, String> {
-    let (lab, step, place, first_step) = (&beat.lab, beat.source(), beat.step, beat.first_step);
+    let (lab, step, index, first_step) = (&beat.lab, beat.source(), beat.step, beat.first_step);
     let page = |kind: &str, text: Vec<String>, figure: String| Page {
-        context: format!("{} · step {} of {}{kind}", lab.title, place + 1, lab.steps.len()),
+        context: format!("{} · step {} of {}{kind}", lab.title, index + 1, lab.steps.len()),
         heading: step.title.clone(),
         text: text.iter().map(|text| text.replace(['*', '`'], "")).collect(),
         figure: Some(figure),
         table: Vec::new(),
     };
-    let lead = (place == 0).then(|| lab.lead().to_owned());
+    let lead = (index == 0).then(|| lab.lead().to_owned());
     let text: Vec<String> =
-        lead.into_iter().chain(paragraphs(&intro(lab, place, first_step))).chain(opening(step)).collect();
+        lead.into_iter().chain(paragraphs(&intro(lab, index, first_step))).chain(opening(step)).collect();
     if let Some(exercise) = AnyExercise::sample(step.exercise, registry)? {
         let picture = |is_solved| exercise.picture(is_solved).0;
         let asked = [text, vec![format!("Question: {}", exercise.question())]].concat();
@@ -124,12 +124,12 @@ fn of_step(beat: &LabBeat, scenes: &Scenes<'_>, registry: &[ProtocolEntry]) -> R
     }
     let plotted = |plot: Plot| plot.draw(ChartSize::wide(ROOM.width)).file(Theme::Light, None);
     let drawn = |beat: StepBeat| {
-        let (shapes, window) = scenes.at(place, beat)?.shapes(step, ROOM);
+        let (shapes, window) = scenes.at(index, beat)?.shapes(step, ROOM);
         Ok::<_, String>(svg_on(&shapes, Theme::Light, window, None))
     };
     let mut pages = vec![page("", text, drawn(StepBeat::Tell)?)];
     if step.look.view_name() == Some("logs") {
-        let scene = scenes.at(place, StepBeat::Tell)?;
+        let scene = scenes.at(index, StepBeat::Tell)?;
         (pages[0].figure, pages[0].table) = (None, log_table(&*scene.run, scene.playhead));
     }
     if let Some(question) = &step.prediction {
@@ -157,7 +157,7 @@ fn of_step(beat: &LabBeat, scenes: &Scenes<'_>, registry: &[ProtocolEntry]) -> R
         pages.extend(table.plot(&answers).map(|plot| captioned(" · chart", plotted(plot))));
     }
     for chart in &step.charts {
-        let job = chart.computed(lab.scenario_of(place), registry).map_err(|why| why.to_string())?;
+        let job = chart.computed(lab.scenario_of(index), registry).map_err(|why| why.to_string())?;
         pages.push(page(" · chart", Vec::from_iter(job.undecided()), plotted(job.plot())));
     }
     Ok(pages)

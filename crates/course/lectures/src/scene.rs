@@ -52,13 +52,13 @@ pub fn scene_document(step: &Step, scene: Scene) -> Document {
 /// Adapts a scene for presentation, where events after the playhead are always hidden. If the step's text is about
 /// later events, playback continues up to them, unless the picture answers a question about its own moment. Otherwise the
 /// focus is cut off at the playhead, so that hidden events take no room.
-pub(crate) fn for_audience(lab: &Lab, place: usize, mut scene: Scene) -> Document {
-    let (step, now) = (&lab.steps[place], scene.playhead.at);
+pub(crate) fn for_audience(lab: &Lab, index: usize, mut scene: Scene) -> Document {
+    let (step, now) = (&lab.steps[index], scene.playhead.at);
     let reaches_on = |focus: &Focus| scene.plays_from.is_none() && focus.to.is_some_and(|to| to > now);
     if let Some(mut focus) = scene.view.focus.clone().filter(reaches_on) {
         let only_tells = !step.look.focus.is_empty() && step.prediction.is_none() && step.task.is_none();
         let marks = find(&*scene.run, &focus).ok().filter(|_| only_tells && scene.question.is_none());
-        let last = marks.map(|marks| marks.span.1.min(next_question(lab, place, now)));
+        let last = marks.map(|marks| marks.span.1.min(next_question(lab, index, now)));
         if let Some(last) = last.filter(|&last| last > now) {
             (scene.plays_from, scene.playhead) = (Some(scene.playhead), Key::end_of(last));
         } else if focus.from.is_none_or(|from| from < now) {

@@ -95,14 +95,14 @@ fn of_lesson(lesson: &Lesson, registry: &[ProtocolEntry]) -> Result<Story, Strin
     document.view.extend(lesson.is_board.then(|| ("board".to_owned(), Value::Bool(true))));
 
     let answered = lesson.stops.iter().position(|stop| stop.answers);
-    let one = |(place, of): (usize, &lightcone_labs::Stop)| {
+    let one = |(index, of): (usize, &lightcone_labs::Stop)| {
         let mut stop = stop(&document, Key::end_of(of.at));
         stop.document.view.extend(serde_json::to_value(of.focus()).map(|focus| ("focus".to_owned(), focus)));
         stop.document.view.extend(of.state.clone().map(|state| ("state".to_owned(), Value::from(state))));
         stop.document.view.insert("ink".to_owned(), Value::from((of.ink | Ink::ROLES).names()));
         stop.says.push(of.says.clone());
-        stop.says.extend((place == 0).then(|| lesson.ask.clone()));
-        stop.says.extend((Some(place) == answered).then(|| lesson.answer.clone()));
+        stop.says.extend((index == 0).then(|| lesson.ask.clone()));
+        stop.says.extend((Some(index) == answered).then(|| lesson.answer.clone()));
         stop
     };
     let notes = vec![
@@ -143,8 +143,8 @@ fn of_run(mut document: Document, registry: &[ProtocolEntry]) -> Result<Story, S
 /// A demo has a beat for its title and for each move, and a further one for each question.
 fn of_demo(document: &Document, narration: &Narration) -> Vec<Stop> {
     let mut stops = Vec::new();
-    for (place, own) in narration.stops.iter().enumerate() {
-        let title = (place == 0).then_some(&narration.title);
+    for (index, own) in narration.stops.iter().enumerate() {
+        let title = (index == 0).then_some(&narration.title);
         let says = title.into_iter().chain([&own.note]).filter(|it| !it.is_empty()).cloned().collect();
         stops.push(Stop { says, ..stop(document, own.at) });
         if !own.question.is_empty() {

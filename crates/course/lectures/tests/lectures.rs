@@ -150,9 +150,9 @@ fn a_handout_asks_on_one_page_and_answers_on_the_next() {
 fn a_handout_has_exercises_with_their_keys_and_tables_with_their_cells() {
     let pages_of = |id: &str, is_wanted: fn(&Step) -> bool| {
         let lab = read("lab", find(id).expect("a lab"), all()).expect("it reads");
-        let place = lab.steps.iter().position(is_wanted).expect("such a step");
-        let item = &lecture(&format!("lab {id} {}", place + 1)).items[0];
-        (handout::pages(item, Some(&lab), all()).expect("pages"), lab.steps[place].clone())
+        let index = lab.steps.iter().position(is_wanted).expect("such a step");
+        let item = &lecture(&format!("lab {id} {}", index + 1)).items[0];
+        (handout::pages(item, Some(&lab), all()).expect("pages"), lab.steps[index].clone())
     };
     let (pages, _) = pages_of("clocks/lamport", |step| step.exercise.is_some());
     assert!(pages.iter().all(|page| page.figure.as_ref().is_some_and(|svg| svg.contains(">R<"))));

@@ -32,9 +32,9 @@ impl Exploration {
             if self.strategy.symmetry {
                 space.successors(&real, &mut self.batch);
             }
-            let place =
-                if self.strategy.symmetry { self.place_of(space, &wanted) } else { usize::from(choice) };
-            let (successor, led) = self.batch.get(place);
+            let index =
+                if self.strategy.symmetry { self.index_of(space, &wanted) } else { usize::from(choice) };
+            let (successor, led) = self.batch.get(index);
             path.push(space.choice(led));
             before = std::mem::replace(&mut real, successor.to_vec());
             kept = wanted;
@@ -47,11 +47,11 @@ impl Exploration {
         self.progress = Progress::Broken;
     }
 
-    fn place_of(&mut self, space: &mut StateSpace, wanted: &[u32]) -> usize {
+    fn index_of(&mut self, space: &mut StateSpace, wanted: &[u32]) -> usize {
         let Exploration { batch, room, .. } = self;
-        let is_alike = |&place: &usize| {
+        let is_alike = |&index: &usize| {
             room.clear();
-            room.extend_from_slice(batch.get(place).0);
+            room.extend_from_slice(batch.get(index).0);
             space.canonical(room);
             *room == wanted
         };

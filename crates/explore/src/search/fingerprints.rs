@@ -40,12 +40,12 @@ impl FingerprintSet {
     }
 
     /// Returns the slot that holds a fingerprint, or at which to insert it.
-    fn place_of(&self, print: u64) -> usize {
-        let mut place = self.home(print);
-        while self.slots.get(place).is_some_and(|&other| other != 0 && other < print) {
-            place += 1;
+    fn index_of(&self, print: u64) -> usize {
+        let mut index = self.home(print);
+        while self.slots.get(index).is_some_and(|&other| other != 0 && other < print) {
+            index += 1;
         }
-        place
+        index
     }
 
     /// Reads a fingerprint's home slot, for prefetching.
@@ -54,7 +54,7 @@ impl FingerprintSet {
     }
 
     pub fn has(&self, print: u64) -> bool {
-        if print == 0 { self.has_zero } else { self.slots.get(self.place_of(print)) == Some(&print) }
+        if print == 0 { self.has_zero } else { self.slots.get(self.index_of(print)) == Some(&print) }
     }
 
     /// Returns whether the fingerprint is new.
@@ -62,11 +62,11 @@ impl FingerprintSet {
         if print == 0 {
             return !std::mem::replace(&mut self.has_zero, true);
         }
-        let place = self.place_of(print);
-        if self.slots.get(place) == Some(&print) {
+        let index = self.index_of(print);
+        if self.slots.get(index) == Some(&print) {
             return false;
         }
-        self.put(place, print);
+        self.put(index, print);
         self.count += 1;
         // The maximum load factor is 5/6.
         if self.count > self.places / 6 * 5 {
@@ -75,10 +75,10 @@ impl FingerprintSet {
         true
     }
 
-    /// Inserts a fingerprint at `place`, shifting the following ones up to the next empty slot.
-    fn put(&mut self, place: usize, print: u64) {
+    /// Inserts a fingerprint at `index`, shifting the following ones up to the next empty slot.
+    fn put(&mut self, index: usize, print: u64) {
         let mut moved = print;
-        for slot in &mut self.slots[place..] {
+        for slot in &mut self.slots[index..] {
             std::mem::swap(slot, &mut moved);
             if moved == 0 {
                 return;
@@ -101,9 +101,9 @@ impl FingerprintSet {
         for from in added..self.slots.len() {
             let print = std::mem::take(&mut self.slots[from]);
             if print != 0 {
-                let place = free.max(self.home(print));
-                self.slots[place] = print;
-                free = place + 1;
+                let index = free.max(self.home(print));
+                self.slots[index] = print;
+                free = index + 1;
             }
         }
     }

@@ -65,13 +65,13 @@ impl Exploration {
             return None;
         }
         let mut counts: BTreeMap<u32, usize> = BTreeMap::new();
-        let waiting = (self.done..self.now.len()).map(|place| (&self.now, place));
-        let waiting = waiting.chain((0..self.next.len()).map(|place| (&self.next, place)));
+        let waiting = (self.done..self.now.len()).map(|index| (&self.now, index));
+        let waiting = waiting.chain((0..self.next.len()).map(|index| (&self.next, index)));
         let mut state = Vec::new();
-        for (level, place) in
+        for (level, index) in
             waiting.step_by((self.now.len() - self.done + self.next.len()) / MAX_SAMPLED_STATES + 1)
         {
-            level.read(place, &mut state);
+            level.read(index, &mut state);
             for &message in &state[space.fixed()..] {
                 *counts.entry(message).or_default() += 1;
             }
@@ -88,11 +88,11 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
     let states = space.tables.locals.len();
     let mut of_nodes: BTreeMap<usize, Vec<Vec<(&'static str, String)>>> = BTreeMap::new();
     for number in (0..states).step_by(states / MAX_SAMPLED_STATES + 1) {
-        let (place, fields) = space.model.fields(number as u32);
-        of_nodes.entry(place).or_default().push(fields);
+        let (index, fields) = space.model.fields(number as u32);
+        of_nodes.entry(index).or_default().push(fields);
     }
     let mut growing: BTreeMap<&'static str, (Vec<NodeId>, (usize, usize))> = BTreeMap::new();
-    for (place, states) in &of_nodes {
+    for (index, states) in &of_nodes {
         let values = |states: &[Vec<(&'static str, String)>]| {
             let mut values: BTreeMap<&'static str, BTreeSet<String>> = BTreeMap::new();
             for (name, value) in states.iter().flatten().filter(|(_, value)| !is_list_of_nodes(value)) {
@@ -106,7 +106,7 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
             // Ignore a field that has few values, or that took nearly all of them early.
             if all.len() >= 4 && late * 4 >= all.len() {
                 let (nodes, most) = growing.entry(name).or_default();
-                nodes.push(space.tables.nodes.at(*place));
+                nodes.push(space.tables.nodes.at(*index));
                 *most = (*most).max((late, all.len()));
             }
         }

@@ -62,16 +62,16 @@ impl Level {
         self.len
     }
 
-    pub fn read(&self, place: usize, state: &mut Vec<u32>) {
-        let (block, place) = (&self.blocks[place / STATES_PER_BLOCK], place % STATES_PER_BLOCK);
-        let from = place.checked_sub(1).map_or(0, |before| block.ends[before]);
-        packed::read_all(&block.bytes[from as usize..block.ends[place] as usize], state);
+    pub fn read(&self, index: usize, state: &mut Vec<u32>) {
+        let (block, index) = (&self.blocks[index / STATES_PER_BLOCK], index % STATES_PER_BLOCK);
+        let from = index.checked_sub(1).map_or(0, |before| block.ends[before]);
+        packed::read_all(&block.bytes[from as usize..block.ends[index] as usize], state);
     }
 
-    /// Frees a block once all its states are before index `place`. Must be called for each index in turn.
-    pub fn release(&mut self, place: usize) {
-        if place.is_multiple_of(STATES_PER_BLOCK) && place > 0 && place < self.len {
-            self.bytes -= std::mem::take(&mut self.blocks[place / STATES_PER_BLOCK - 1]).size();
+    /// Frees a block once all its states are before index `index`. Must be called for each index in turn.
+    pub fn release(&mut self, index: usize) {
+        if index.is_multiple_of(STATES_PER_BLOCK) && index > 0 && index < self.len {
+            self.bytes -= std::mem::take(&mut self.blocks[index / STATES_PER_BLOCK - 1]).size();
         }
     }
 

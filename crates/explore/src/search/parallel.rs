@@ -113,12 +113,12 @@ impl Exploration {
             self.expanded += 1;
             self.generated += state.successors as u64;
             let mut broken = state.broken.clone();
-            for place in news {
-                let NewState { choice, print, broken: here } = &looked.about[place];
+            for index in news {
+                let NewState { choice, print, broken: here } = &looked.about[index];
                 if !self.visited.is_new(*print) {
                     continue;
                 }
-                let successor = looked.news.get(place as u32);
+                let successor = looked.news.get(index as u32);
                 self.stand_for += 1;
                 self.sometimes |= space.sometimes(successor);
                 self.visited.add(parent, *choice);
@@ -146,8 +146,8 @@ impl Exploration {
 fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: usize) -> Expansion {
     let (mut looked, mut batch, mut room) = (Expansion::default(), Batch::default(), Vec::new());
     let mut unpacked = Vec::new();
-    for place in from..to {
-        now.read(place, &mut unpacked);
+    for index in from..to {
+        now.read(index, &mut unpacked);
         let state = &unpacked[..];
         let is_known = space.look_up(state, &mut batch);
         let (mut moves, mut broken) = (false, None);

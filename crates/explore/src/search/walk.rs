@@ -52,7 +52,7 @@ impl Exploration {
         space.check_ends()?;
         self.expanded += 1;
         let moves: Vec<usize> =
-            (0..self.batch.len()).filter(|&place| self.batch.get(place).0 != self.state).collect();
+            (0..self.batch.len()).filter(|&index| self.batch.get(index).0 != self.state).collect();
         if moves.is_empty() {
             self.walk.is_under_way = false;
             if !space.may_end(&self.state) {
@@ -60,8 +60,8 @@ impl Exploration {
             }
             return Ok(());
         }
-        let place = moves[self.walk.draw(seed, moves.len())];
-        let (successor, led) = self.batch.get(place);
+        let index = moves[self.walk.draw(seed, moves.len())];
+        let (successor, led) = self.batch.get(index);
         self.walk.path.push(space.choice(led));
         let between = space.broken_between(&self.state, successor);
         self.state.clear();

@@ -39,7 +39,7 @@ struct Entry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CacheMiss {
     Step {
-        place: usize,
+        index: usize,
         local: u32,
         input: Input,
     },
@@ -98,31 +98,31 @@ impl Batch {
     }
 
     /// Returns a successor and its move. The successor must be stored in full.
-    pub fn get(&self, place: usize) -> (&[u32], Move) {
-        let Entry { led, from, to, change } = self.entries[place];
+    pub fn get(&self, index: usize) -> (&[u32], Move) {
+        let Entry { led, from, to, change } = self.entries[index];
         debug_assert!(change.is_none(), "not written out: {led:?}");
         (&self.words[from as usize..to as usize], led)
     }
 
     /// Returns a successor's delta, or `None` if it is stored in full.
-    pub fn change(&self, place: usize) -> Option<(&Change, Move)> {
-        let entry = &self.entries[place];
+    pub fn change(&self, index: usize) -> Option<(&Change, Move)> {
+        let entry = &self.entries[index];
         entry.change.as_ref().map(|change| (change, entry.led))
     }
 
     /// Returns a successor's precomputed fingerprint. Only deltas have one.
-    pub fn print(&self, place: usize) -> Option<u64> {
-        self.entries[place].change.as_ref().map(|change| change.print)
+    pub fn print(&self, index: usize) -> Option<u64> {
+        self.entries[index].change.as_ref().map(|change| change.print)
     }
 
-    pub fn is_idle(&self, place: usize) -> bool {
-        self.entries[place].change.as_ref().is_some_and(|change| change.is_idle)
+    pub fn is_idle(&self, index: usize) -> bool {
+        self.entries[index].change.as_ref().is_some_and(|change| change.is_idle)
     }
 
-    pub fn write(&mut self, place: usize, state: &[u32]) {
+    pub fn write(&mut self, index: usize, state: &[u32]) {
         let from = self.words.len() as u32;
         self.words.extend_from_slice(state);
-        let entry = &mut self.entries[place];
+        let entry = &mut self.entries[index];
         (entry.from, entry.to, entry.change) = (from, self.words.len() as u32, None);
     }
 

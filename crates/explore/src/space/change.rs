@@ -24,7 +24,7 @@ pub(super) struct Cause {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Trigger {
     /// The index of the node.
-    pub place: usize,
+    pub index: usize,
     pub input: Input,
     pub deed: Intervention,
     pub cause: Cause,
@@ -45,7 +45,7 @@ pub(crate) struct Change {
     /// Whether the successor equals its parent.
     pub is_idle: bool,
     cause: Cause,
-    place: u32,
+    index: u32,
     local: u32,
     history: u32,
 }
@@ -81,16 +81,16 @@ impl StateSpace {
     }
 
     fn push_state(&self, before: &[u32], trigger: Trigger, number: u32, out: &mut Batch) {
-        let Trigger { place, input, deed, cause } = trigger;
+        let Trigger { index, input, deed, cause } = trigger;
         let mut state = out.copy(before);
-        self.apply(&mut state, place, cause);
-        self.come_out(&state, place, input, number, deed, out);
+        self.apply(&mut state, index, cause);
+        self.come_out(&state, index, input, number, deed, out);
         out.give_back(state);
     }
 
     #[inline(always)]
     fn push_change(&self, before: SourceState<'_>, trigger: Trigger, number: u32, out: &mut Batch) {
-        let (Trigger { place, deed, cause, .. }, state) = (trigger, before.state);
+        let (Trigger { index: place, deed, cause, .. }, state) = (trigger, before.state);
         let outcome = self.tables.outcome(number);
         let (local, mut history) = (outcome.local, state[self.at_history()]);
         let mut print = before.print.wrapping_add(self.network_change(state, cause, number));
@@ -117,7 +117,7 @@ impl StateSpace {
             );
         }
         let change =
-            Change { print, is_idle: print == before.print, cause, place: place as u32, local, history };
+            Change { print, is_idle: print == before.print, cause, index: place as u32, local, history };
         out.push_change(change, Move { deed, outcome: Some(number) });
     }
 
@@ -146,27 +146,27 @@ impl StateSpace {
     }
 
     /// Applies a trigger's direct effect: updates the counters and removes the delivered message.
-    pub(super) fn apply(&self, state: &mut Vec<u32>, place: usize, cause: Cause) {
-        self.count(state, place, cause);
+    pub(super) fn apply(&self, state: &mut Vec<u32>, index: usize, cause: Cause) {
+        self.count(state, index, cause);
         if let Some(taken) = cause.taken {
             state.remove(self.fixed() + taken as usize);
         }
     }
 
-    fn count(&self, state: &mut [u32], place: usize, cause: Cause) {
+    fn count(&self, state: &mut [u32], index: usize, cause: Cause) {
         state[self.at_spent()] = self.spent_by(state, cause);
         if cause.is_call {
-            state[self.at_client(place - self.servers())] += CALL_INCREMENT;
+            state[self.at_client(index - self.servers())] += CALL_INCREMENT;
         }
     }
 
     /// Appends the full state of a successor to `to`.
-    pub fn append_successor(&self, batch: &Batch, place: usize, to: &mut Vec<u32>) {
-        let Some((change, led)) = batch.change(place) else {
-            return to.extend_from_slice(batch.get(place).0);
+    pub fn append_successor(&self, batch: &Batch, index: usize, to: &mut Vec<u32>) {
+        let Some((change, led)) = batch.change(index) else {
+            return to.extend_from_slice(batch.get(index).0);
         };
-        let Change { cause, place, local, history, .. } = *change;
-        let (place, begin, fixed) = (place as usize, to.len(), self.fixed());
+        let Change { cause, index, local, history, .. } = *change;
+        let (index, begin, fixed) = (index as usize, to.len(), self.fixed());
         match cause.taken {
             Some(taken) => {
                 let (before, after) = batch.before.split_at(fixed + taken as usize);
@@ -176,12 +176,12 @@ impl StateSpace {
             None => to.extend_from_slice(&batch.before),
         }
         let state = &mut to[begin..];
-        self.count(state, place, cause);
-        (state[place], state[self.at_history()]) = (local, history);
+        self.count(state, index, cause);
+        (state[index], state[self.at_history()]) = (local, history);
         let Some(number) = led.outcome else { return };
         let replies = self.tables.outcome(number).replies;
         if replies > 0 {
-            state[self.at_client(place - self.servers())] += u32::from(replies);
+            state[self.at_client(index - self.servers())] += u32::from(replies);
         }
         for &message in self.tables.sends(number) {
             self.rules.network.add(to, begin + fixed, message, &self.tables);
@@ -190,37 +190,37 @@ impl StateSpace {
 
     pub fn write_all(&self, batch: &mut Batch) {
         let mut state = batch.copy(&[]);
-        for place in 0..batch.len() {
-            if batch.change(place).is_some() {
+        for index in 0..batch.len() {
+            if batch.change(index).is_some() {
                 state.clear();
-                self.append_successor(batch, place, &mut state);
-                batch.write(place, &state);
+                self.append_successor(batch, index, &mut state);
+                batch.write(index, &state);
             }
         }
         batch.give_back(state);
     }
 
     /// Returns whether a successor differs from its parent. `room` is a scratch buffer.
-    pub fn moves(&self, batch: &Batch, place: usize, room: &mut Vec<u32>) -> bool {
-        if let Some((change, _)) = batch.change(place)
-            && change.local != batch.before[change.place as usize]
+    pub fn moves(&self, batch: &Batch, index: usize, room: &mut Vec<u32>) -> bool {
+        if let Some((change, _)) = batch.change(index)
+            && change.local != batch.before[change.index as usize]
         {
             return true;
         }
         room.clear();
-        self.append_successor(batch, place, room);
+        self.append_successor(batch, index, room);
         *room != batch.before
     }
 
-    pub fn print_of(&self, batch: &Batch, place: usize) -> u64 {
-        batch.change(place).map_or_else(|| self.print(batch.get(place).0), |(change, _)| change.print)
+    pub fn print_of(&self, batch: &Batch, index: usize) -> u64 {
+        batch.change(index).map_or_else(|| self.print(batch.get(index).0), |(change, _)| change.print)
     }
 
     /// Returns whether a successor is within the search bounds, given that its parent is.
-    pub fn stays_within(&self, batch: &Batch, place: usize) -> bool {
-        match batch.change(place) {
+    pub fn stays_within(&self, batch: &Batch, index: usize) -> bool {
+        match batch.change(index) {
             Some((change, _)) => self.tables.about(change.local).is_within,
-            None => self.is_within(batch.get(place).0),
+            None => self.is_within(batch.get(index).0),
         }
     }
 }

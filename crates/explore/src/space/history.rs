@@ -45,7 +45,7 @@ impl StateSpace {
         let pairs = milestones
             .iter()
             .enumerate()
-            .flat_map(|(place, one)| milestones[place + 1..].iter().map(move |two| (*one, *two)));
+            .flat_map(|(index, one)| milestones[index + 1..].iter().map(move |two| (*one, *two)));
         let (one, two) = pairs
             .into_iter()
             .find(|(one, two)| one.property == two.property && one.about == two.about && one.is != two.is)?;
@@ -91,7 +91,7 @@ impl StateSpace {
         } else {
             let (model, tables) = (&mut self.model, &mut self.tables);
             seen.answered(client as u16, what, &mut |contents, (client, op)| {
-                let op = tables.op_place(client, op);
+                let op = tables.op_index(client, op);
                 model.perform(tables, contents, op)
             });
         }

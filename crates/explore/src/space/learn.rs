@@ -12,8 +12,8 @@ impl StateSpace {
     pub fn learn(&mut self, missing: &mut Vec<CacheMiss>) {
         for missing in missing.drain(..) {
             match missing {
-                CacheMiss::Step { place, local, input } => {
-                    self.step(place, local, input);
+                CacheMiss::Step { index, local, input } => {
+                    self.step(index, local, input);
                 }
                 CacheMiss::History { history, local } => self.learn_history(history, local),
                 CacheMiss::Explanations { history, by } => self.learn_seen(history, by),
@@ -24,22 +24,22 @@ impl StateSpace {
     }
 
     /// Returns the number of a step's first outcome, or `WAITS` or `LOST`. Runs the step if it is not cached.
-    pub(super) fn step(&mut self, place: usize, local: u32, input: Input) -> u32 {
+    pub(super) fn step(&mut self, index: usize, local: u32, input: Input) -> u32 {
         if let Some(first) = self.tables.find(local, input) {
             return first;
         }
         let first = match input {
-            Input::Message(envelope) if !self.model.takes(place, local, envelope) => WAITS,
+            Input::Message(envelope) if !self.model.takes(index, local, envelope) => WAITS,
             Input::Message(_) if !self.tables.about(local).is_up => LOST,
             _ => {
                 let first = self.tables.outcomes();
                 match input {
                     Input::Crash | Input::Amnesia | Input::Tick => {
-                        let local = self.model.befall(&mut self.tables, place, local, input);
+                        let local = self.model.befall(&mut self.tables, index, local, input);
                         let outcome = Transition::new(local, 0, None);
                         self.tables.keep_outcome(outcome, Vec::new(), &[], Vec::new());
                     }
-                    _ => self.work_out(place, local, input),
+                    _ => self.work_out(index, local, input),
                 }
                 self.tables.end_step();
                 let waits = matches!(input, Input::Message(_)) && self.rules.idle_waits;
@@ -57,9 +57,9 @@ impl StateSpace {
     }
 
     /// Runs a step for every combination of nondeterministic choices and crash points.
-    fn work_out(&mut self, place: usize, local: u32, input: Input) {
+    fn work_out(&mut self, index: usize, local: u32, input: Input) {
         let is_judged = self.is_judged();
-        let whole = Step { place, local, input, crash_after: None, is_judged };
+        let whole = Step { index, local, input, crash_after: None, is_judged };
         let mut answers = Some(Answers::default());
         while let Some(given) = answers {
             let (done, effects) = self.take(whole, given);
@@ -88,10 +88,10 @@ impl StateSpace {
         self.rules.traits.has_object && self.tables.watched.is_only(LINEARIZABLE)
     }
 
-    pub(super) fn takes(&self, place: usize, local: u32, envelope: u32) -> bool {
+    pub(super) fn takes(&self, index: usize, local: u32, envelope: u32) -> bool {
         match self.tables.find(local, Input::Message(envelope)) {
             Some(first) => first != WAITS,
-            None => self.model.takes(place, local, envelope),
+            None => self.model.takes(index, local, envelope),
         }
     }
 

@@ -13,10 +13,10 @@ impl StateSpace {
             return;
         }
         let fixed = self.fixed();
-        for place in 0..now.len() - fixed {
-            let message = now[fixed + place];
+        for index in 0..now.len() - fixed {
+            let message = now[fixed + index];
             let is_of_server = usize::from(self.tables.ends(message).0) < self.servers();
-            if !is_of_server || !self.rules.network.is_next(&now[fixed..], place, &self.tables) {
+            if !is_of_server || !self.rules.network.is_next(&now[fixed..], index, &self.tables) {
                 continue;
             }
             let Some(lies) = self.tables.lies(message) else {
@@ -28,10 +28,10 @@ impl StateSpace {
                 self.spend(&mut next, Kind::Lie);
                 match self.rules.network {
                     // The lie keeps the original's position in the link's queue.
-                    Network::Fifo => next[fixed + place] = lie,
+                    Network::Fifo => next[fixed + index] = lie,
                     Network::Set => self.rules.network.add(&mut next, fixed, lie, &self.tables),
                     _ => {
-                        next.remove(fixed + place);
+                        next.remove(fixed + index);
                         self.rules.network.add(&mut next, fixed, lie, &self.tables);
                     }
                 }

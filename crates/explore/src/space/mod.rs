@@ -160,10 +160,10 @@ impl StateSpace {
     }
 
     fn prepare(&mut self) {
-        for place in 0..self.len() {
+        for index in 0..self.len() {
             let sees =
-                self.rules.network == Network::Shared || self.model.sees_at_once(self.tables.nodes.at(place));
-            self.tables.at_once |= u32::from(sees) << place;
+                self.rules.network == Network::Shared || self.model.sees_at_once(self.tables.nodes.at(index));
+            self.tables.at_once |= u32::from(sees) << index;
         }
         self.changes_simply = self.is_changed_simply();
         let (nothing, _) = self.orders.number(Explanations::default());
@@ -256,20 +256,20 @@ impl StateSpace {
             return vec![state.clone()];
         }
         let mut fixed = Vec::new();
-        for place in 0..self.len() {
-            let is_client = self.tables.nodes.at(place).is_client();
+        for index in 0..self.len() {
+            let is_client = self.tables.nodes.at(index).is_client();
             let ticks = self.rules.ticks.filter(|ticks| ticks.clients || !is_client);
             let (unit, is_synchronous) = (ticks.map(|ticks| ticks.unit), self.rules.is_synchronous);
-            fixed.push(self.model.first_local(&mut self.tables, place, unit, is_synchronous));
+            fixed.push(self.model.first_local(&mut self.tables, index, unit, is_synchronous));
         }
         fixed.resize(self.fixed(), 0);
         let mut states = vec![fixed];
-        for place in 0..self.len() {
+        for index in 0..self.len() {
             let mut next = Batch::default();
-            let deed = Intervention::Restart(self.tables.nodes.at(place));
+            let deed = Intervention::Restart(self.tables.nodes.at(index));
             loop {
                 next.clear();
-                states.iter().for_each(|state| self.activate(state, place, Input::Boot, deed, &mut next));
+                states.iter().for_each(|state| self.activate(state, index, Input::Boot, deed, &mut next));
                 self.is_endless |= next.is_endless;
                 if next.missing.is_empty() || next.is_endless {
                     break;
@@ -280,7 +280,7 @@ impl StateSpace {
                 outcome.is_none_or(|outcome| self.tables.outcome(outcome).crash_after.is_none())
             };
             states = (0..next.len())
-                .map(|place| next.get(place))
+                .map(|index| next.get(index))
                 .filter(|(_, led)| is_whole(led.outcome))
                 .map(|(state, _)| state.to_vec())
                 .collect();
@@ -314,7 +314,7 @@ impl StateSpace {
             let nodes = state[..self.servers()].iter().enumerate();
             let who: Vec<NodeId> = nodes
                 .filter(|&(_, &local)| self.tables.about(local).shows)
-                .map(|(place, _)| self.tables.nodes.at(place))
+                .map(|(index, _)| self.tables.nodes.at(index))
                 .collect();
             return (who.len() >= usize::from(shown.servers.max(1)))
                 .then(|| Broken { property: ASKED_FOR, text: shown.words(&who) });

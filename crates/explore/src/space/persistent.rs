@@ -31,7 +31,7 @@ const MAX_EXAMINED_STEPS: usize = 1_000;
 
 /// A candidate persistent set: some inputs to one node.
 struct Candidate {
-    place: usize,
+    index: usize,
     inputs: Vec<Input>,
     /// The messages sent in response to `inputs`.
     sends: Vec<u32>,
@@ -78,30 +78,30 @@ impl StateSpace {
         }
         let mut deeds: Vec<(usize, Input, Vec<usize>)> = Vec::new();
         for choice in 0..batch.len() {
-            let (place, input) = self.doer(batch.get(choice).1.deed)?;
-            match deeds.iter_mut().find(|(who, what, _)| (*who, *what) == (place, input)) {
+            let (index, input) = self.doer(batch.get(choice).1.deed)?;
+            match deeds.iter_mut().find(|(who, what, _)| (*who, *what) == (index, input)) {
                 Some((.., choices)) => choices.push(choice),
-                None => deeds.push((place, input, vec![choice])),
+                None => deeds.push((index, input, vec![choice])),
             }
         }
-        let alone = deeds.iter().map(|(place, input, choices)| (*place, vec![*input], choices.clone()));
+        let alone = deeds.iter().map(|(index, input, choices)| (*index, vec![*input], choices.clone()));
         let mut candidates: Vec<_> = alone.collect();
-        for place in 0..self.len() {
-            let of_it = || deeds.iter().filter(|(other, ..)| *other == place);
+        for index in 0..self.len() {
+            let of_it = || deeds.iter().filter(|(other, ..)| *other == index);
             if of_it().count() > 1 {
                 let inputs = of_it().map(|(_, input, _)| *input).collect();
                 candidates.push((
-                    place,
+                    index,
                     inputs,
                     of_it().flat_map(|(.., choices)| choices).copied().collect(),
                 ));
             }
         }
-        candidates.into_iter().find_map(|(place, inputs, choices)| {
+        candidates.into_iter().find_map(|(index, inputs, choices)| {
             let is_enough = choices.len() < batch.len()
-                && choices.iter().all(|&choice| self.is_invisible(state, batch.get(choice).0, place))
+                && choices.iter().all(|&choice| self.is_invisible(state, batch.get(choice).0, index))
                 && choices.iter().any(|&choice| is_new(self, batch.get(choice).0))
-                && self.is_persistent(state, place, inputs);
+                && self.is_persistent(state, index, inputs);
             is_enough.then_some(choices)
         })
     }
@@ -125,7 +125,7 @@ impl StateSpace {
         (traits.stays_broken && !traits.looks_between) || self.tables.watched == Watched::Nothing
     }
 
-    fn is_invisible(&self, before: &[u32], after: &[u32], place: usize) -> bool {
+    fn is_invisible(&self, before: &[u32], after: &[u32], index: usize) -> bool {
         if !self.is_within(after) {
             return false;
         }
@@ -133,16 +133,16 @@ impl StateSpace {
             return true;
         }
         let at = self.at_history();
-        before[at] == after[at] && self.model.looks_alike(before[place], after[place])
+        before[at] == after[at] && self.model.looks_alike(before[index], after[index])
     }
 
     /// Returns whether the input `deed` is invisible to all properties if the node handles it in `local`, a state that
     /// the node may reach after `state`.
-    fn is_unseen(&mut self, state: &[u32], place: usize, local: u32, deed: Input) -> bool {
+    fn is_unseen(&mut self, state: &[u32], index: usize, local: u32, deed: Input) -> bool {
         if self.may_look_later() {
             return true;
         }
-        let after = self.step(place, local, deed);
+        let after = self.step(index, local, deed);
         let after = self.tables.outcome(after).local;
         let history = &self.history[state[self.at_history()] as usize].milestones;
         let reached = self.tables.reached(local);
@@ -150,10 +150,10 @@ impl StateSpace {
         self.tables.reached(after).iter().all(is_known) && self.model.looks_alike(local, after)
     }
 
-    fn is_persistent(&mut self, state: &[u32], place: usize, inputs: Vec<Input>) -> bool {
+    fn is_persistent(&mut self, state: &[u32], index: usize, inputs: Vec<Input>) -> bool {
         let mut sends = Vec::new();
         for &input in &inputs {
-            let mut outcome = self.step(place, state[place], input);
+            let mut outcome = self.step(index, state[index], input);
             loop {
                 sends.extend(self.tables.sends(outcome));
                 if self.tables.outcome(outcome).is_last {
@@ -170,7 +170,7 @@ impl StateSpace {
         if sends.iter().any(sees) {
             return false;
         }
-        let candidate = Candidate { place, inputs, sends };
+        let candidate = Candidate { index, inputs, sends };
         let (nodes, fixed) = (self.len(), self.fixed());
         let mut free = Reachable {
             locals: vec![Vec::new(); nodes],
@@ -178,8 +178,8 @@ impl StateSpace {
             open: Vec::new(),
             steps: 0,
         };
-        for (place, &local) in state[..nodes].iter().enumerate() {
-            self.come_to(&mut free, state, place, local);
+        for (index, &local) in state[..nodes].iter().enumerate() {
+            self.come_to(&mut free, state, index, local);
         }
         let under_way =
             state[fixed..].iter().all(|&envelope| self.set_out(&mut free, &candidate, envelope, true));
@@ -187,8 +187,8 @@ impl StateSpace {
     }
 
     fn all_commutes(&mut self, free: &mut Reachable, candidate: &Candidate, state: &[u32]) -> bool {
-        while let Some((place, local, input)) = free.open.pop() {
-            let is_own = place == candidate.place;
+        while let Some((index, local, input)) = free.open.pop() {
+            let is_own = index == candidate.index;
             // Later calls cannot overtake the candidate's call, since a client waits for each response.
             let waits = matches!(input, Input::Op(_))
                 && candidate.inputs.iter().any(|input| matches!(input, Input::Op(_)));
@@ -196,7 +196,7 @@ impl StateSpace {
                 continue;
             }
             if let Input::Message(envelope) = input
-                && !self.takes(place, local, envelope)
+                && !self.takes(index, local, envelope)
             {
                 continue;
             }
@@ -204,17 +204,17 @@ impl StateSpace {
             if free.steps > MAX_EXAMINED_STEPS
                 || (is_own
                     && !candidate.inputs.iter().all(|&deed| {
-                        self.commute(place, local, deed, input) && self.is_unseen(state, place, local, deed)
+                        self.commute(index, local, deed, input) && self.is_unseen(state, index, local, deed)
                     }))
             {
                 return false;
             }
-            let mut outcome = self.step(place, local, input);
+            let mut outcome = self.step(index, local, input);
             loop {
                 let (after, crashed) =
                     (self.tables.outcome(outcome).local, self.tables.outcome(outcome).crash_after.is_some());
                 if !crashed && self.tables.about(after).is_within {
-                    self.come_to(free, state, place, after);
+                    self.come_to(free, state, index, after);
                     for sent in 0..self.tables.sends(outcome).len() {
                         let envelope = self.tables.sends(outcome)[sent];
                         if !self.set_out(free, candidate, envelope, false) {
@@ -232,21 +232,21 @@ impl StateSpace {
     }
 
     /// Records that a node can reach `local`, and queues every input that it could get there.
-    fn come_to(&mut self, free: &mut Reachable, state: &[u32], place: usize, local: u32) {
-        if free.locals[place].contains(&local) {
+    fn come_to(&mut self, free: &mut Reachable, state: &[u32], index: usize, local: u32) {
+        if free.locals[index].contains(&local) {
             return;
         }
-        free.locals[place].push(local);
+        free.locals[index].push(local);
         free.open
-            .extend(free.envelopes[place].iter().map(|&envelope| (place, local, Input::Message(envelope))));
+            .extend(free.envelopes[index].iter().map(|&envelope| (index, local, Input::Message(envelope))));
         if !self.is_spent(state, Kind::Timer) {
             let timers = self.tables.timers_set(local).iter();
-            free.open.extend(timers.map(|&timer| (place, local, Input::Timer(timer))));
+            free.open.extend(timers.map(|&timer| (index, local, Input::Timer(timer))));
         }
-        if let Some(&ops) = place.checked_sub(self.servers()).and_then(|client| self.tables.calls.get(client))
+        if let Some(&ops) = index.checked_sub(self.servers()).and_then(|client| self.tables.calls.get(client))
         {
-            let called = state[self.at_client(place - self.servers())] >> 16;
-            free.open.extend((called..ops as u32).map(|op| (place, local, Input::Op(op))));
+            let called = state[self.at_client(index - self.servers())] >> 16;
+            free.open.extend((called..ops as u32).map(|op| (index, local, Input::Op(op))));
         }
     }
 
@@ -286,11 +286,11 @@ impl StateSpace {
     }
 
     /// Returns whether a node can handle two inputs in either order, with the same result.
-    fn commute(&mut self, place: usize, local: u32, one: Input, other: Input) -> bool {
-        let Some((after_one, sent_one)) = self.outcome(place, local, one) else { return false };
-        let Some((after_other, sent_other)) = self.outcome(place, local, other) else { return false };
-        let both = self.outcome(place, after_one, other);
-        let turned = self.outcome(place, after_other, one);
+    fn commute(&mut self, index: usize, local: u32, one: Input, other: Input) -> bool {
+        let Some((after_one, sent_one)) = self.outcome(index, local, one) else { return false };
+        let Some((after_other, sent_other)) = self.outcome(index, local, other) else { return false };
+        let both = self.outcome(index, after_one, other);
+        let turned = self.outcome(index, after_other, one);
         let (Some((end, then)), Some((turned_end, turned_then))) = (both, turned) else { return false };
         let meets = |&envelope: &u32| {
             let link = self.tables.link(envelope);
@@ -302,16 +302,16 @@ impl StateSpace {
 
     /// Returns a node's next state and sent messages. Returns `None` unless the input is an enabled message or timer
     /// whose step is deterministic, completes no operation, and stays within bounds.
-    fn outcome(&mut self, place: usize, local: u32, input: Input) -> Option<(u32, Vec<u32>)> {
+    fn outcome(&mut self, index: usize, local: u32, input: Input) -> Option<(u32, Vec<u32>)> {
         let can = match input {
-            Input::Message(envelope) => self.takes(place, local, envelope),
+            Input::Message(envelope) => self.takes(index, local, envelope),
             Input::Timer(timer) => self.tables.timers_set(local).contains(&timer),
             _ => false,
         };
         if !can {
             return None;
         }
-        let outcome = self.step(place, local, input);
+        let outcome = self.step(index, local, input);
         let Transition { local, replies, .. } = self.tables.outcome(outcome);
         let is_plain =
             self.tables.outcome(outcome).is_last && replies == 0 && self.tables.about(local).is_within;

@@ -14,23 +14,23 @@ impl StateSpace {
     pub(super) fn activate(
         &self,
         state: &[u32],
-        place: usize,
+        index: usize,
         input: Input,
         deed: Intervention,
         out: &mut Batch,
     ) {
-        let Some(mut number) = self.find(state, place, input, out) else { return };
-        self.come_out(state, place, input, number, deed, out);
+        let Some(mut number) = self.find(state, index, input, out) else { return };
+        self.come_out(state, index, input, number, deed, out);
         while !self.tables.outcome(number).is_last && !out.is_endless {
             number += 1;
-            self.come_out(state, place, input, number, deed, out);
+            self.come_out(state, index, input, number, deed, out);
         }
     }
 
     pub(super) fn come_out(
         &self,
         state: &[u32],
-        place: usize,
+        index: usize,
         input: Input,
         number: u32,
         deed: Intervention,
@@ -39,14 +39,14 @@ impl StateSpace {
         let outcome = self.tables.outcome(number);
         let mut next = out.copy(state);
         let may = outcome.crash_after.is_none() || self.spend(&mut next, Kind::Inside);
-        if may && self.set_local(&mut next, place, outcome.local, out) {
+        if may && self.set_local(&mut next, index, outcome.local, out) {
             if outcome.replies > 0 {
-                let at = self.at_client(place - self.servers());
+                let at = self.at_client(index - self.servers());
                 next[at] += u32::from(outcome.replies);
             }
-            if !self.is_judged() || self.see(&mut next, place, input, number, out) {
+            if !self.is_judged() || self.see(&mut next, index, input, number, out) {
                 let led = Move { deed, outcome: Some(number) };
-                self.send_all(&mut next, place, number, 0, led, out);
+                self.send_all(&mut next, index, number, 0, led, out);
             }
         }
         out.give_back(next);
@@ -55,28 +55,28 @@ impl StateSpace {
     /// Returns a step's first outcome, or records a cache miss. Hot path: runs for every message and timer in every
     /// state.
     #[inline(always)]
-    fn find(&self, state: &[u32], place: usize, input: Input, out: &mut Batch) -> Option<u32> {
-        let found = self.tables.find(state[place], input);
+    fn find(&self, state: &[u32], index: usize, input: Input, out: &mut Batch) -> Option<u32> {
+        let found = self.tables.find(state[index], input);
         if found.is_none() {
-            out.missing.push(CacheMiss::Step { place, local: state[place], input });
+            out.missing.push(CacheMiss::Step { index, local: state[index], input });
         }
         found
     }
 
     /// Sets a node's state and updates the history. Returns false on a cache miss.
-    fn set_local(&self, state: &mut [u32], place: usize, local: u32, out: &mut Batch) -> bool {
+    fn set_local(&self, state: &mut [u32], index: usize, local: u32, out: &mut Batch) -> bool {
         let at = self.at_history();
         let history = self.history_with(state[at], local);
         match history {
-            Some(history) => (state[place], state[at]) = (local, history),
+            Some(history) => (state[index], state[at]) = (local, history),
             None => out.missing.push(CacheMiss::History { history: state[at], local }),
         }
         history.is_some()
     }
 
     /// Adds a client step's invocation and responses to the history. Returns false on a cache miss.
-    fn see(&self, state: &mut [u32], place: usize, input: Input, outcome: u32, out: &mut Batch) -> bool {
-        let Some(client) = place.checked_sub(self.servers()) else { return true };
+    fn see(&self, state: &mut [u32], index: usize, input: Input, outcome: u32, out: &mut Batch) -> bool {
+        let Some(client) = index.checked_sub(self.servers()) else { return true };
         let call = match input {
             Input::Op(number) => Some(Self::call_of(client, number)),
             _ => None,
@@ -96,9 +96,9 @@ impl StateSpace {
     }
 
     /// Applies a crash or a clock tick to a node. Returns false on a cache miss.
-    fn befall(&self, state: &mut [u32], place: usize, what: Input, out: &mut Batch) -> bool {
-        let first = self.find(state, place, what, out);
-        first.is_some_and(|first| self.set_local(state, place, self.tables.outcome(first).local, out))
+    fn befall(&self, state: &mut [u32], index: usize, what: Input, out: &mut Batch) -> bool {
+        let first = self.find(state, index, what, out);
+        first.is_some_and(|first| self.set_local(state, index, self.tables.outcome(first).local, out))
     }
 
     /// Sends an outcome's messages from index `first` on, and adds the resulting successors. A receiver with immediate
@@ -112,8 +112,8 @@ impl StateSpace {
         led: Move,
         out: &mut Batch,
     ) {
-        for place in first..self.tables.sends(outcome).len() {
-            let message = self.tables.sends(outcome)[place];
+        for index in first..self.tables.sends(outcome).len() {
+            let message = self.tables.sends(outcome)[index];
             let to = usize::from(self.tables.ends(message).1);
             if to >= self.len() || self.is_cut(state, from, to) {
                 continue;
@@ -138,7 +138,7 @@ impl StateSpace {
             }
             for way_of_it in 0..ways.len() {
                 let mut next = ways.get(way_of_it).0.to_vec();
-                self.send_all(&mut next, from, outcome, place + 1, led, out);
+                self.send_all(&mut next, from, outcome, index + 1, led, out);
                 if out.is_endless {
                     return;
                 }
@@ -156,8 +156,8 @@ impl StateSpace {
             return;
         }
         let (fixed, mut kept) = (self.fixed(), self.fixed());
-        for place in fixed..state.len() {
-            let message = state[place];
+        for index in fixed..state.len() {
+            let message = state[index];
             let to = usize::from(self.tables.ends(message).1);
             match self.may_arrive(state[to], message) {
                 Some(true) => {
@@ -174,7 +174,7 @@ impl StateSpace {
     fn is_cut(&self, state: &[u32], from: usize, to: usize) -> bool {
         let cut = state[self.at_cut()];
         // Clients are always on the side that is not in the mask.
-        let side = |place: usize| place < self.servers() && cut >> place & 1 == 1;
+        let side = |index: usize| index < self.servers() && cut >> index & 1 == 1;
         cut != 0 && side(from) != side(to)
     }
 
@@ -231,15 +231,15 @@ impl StateSpace {
     fn messages(&self, before: SourceState<'_>, out: &mut Batch) {
         let now = before.state;
         let network = &now[self.fixed()..];
-        for (place, &message) in network.iter().enumerate() {
-            if !self.rules.network.is_next(network, place, &self.tables) {
+        for (index, &message) in network.iter().enumerate() {
+            if !self.rules.network.is_next(network, index, &self.tables) {
                 continue;
             }
             let to = usize::from(self.tables.ends(message).1);
             let input = Input::Message(message);
             let Some(first) = self.find(now, to, input, out) else { continue };
             // In a `Set` network, delivery does not remove the message.
-            let taken = (self.rules.network != Network::Set).then_some(place as u32);
+            let taken = (self.rules.network != Network::Set).then_some(index as u32);
             let (deed, cause) = (Intervention::Deliver(message), Cause { taken, ..Cause::default() });
             match first {
                 WAITS => {}
@@ -249,7 +249,7 @@ impl StateSpace {
                     out.push(&next, Move { deed, outcome: None });
                     out.give_back(next);
                 }
-                _ => self.set_going(before, Trigger { place: to, input, deed, cause }, first, out),
+                _ => self.set_going(before, Trigger { index: to, input, deed, cause }, first, out),
             }
         }
     }
@@ -260,12 +260,12 @@ impl StateSpace {
             return;
         }
         let cause = Cause { is_timer: true, ..Cause::default() };
-        for (place, &local) in now[..self.len()].iter().enumerate() {
+        for (index, &local) in now[..self.len()].iter().enumerate() {
             for &timer in self.tables.timers_set(local) {
                 let (input, deed) =
-                    (Input::Timer(timer), Intervention::Fire(self.tables.nodes.at(place), timer));
-                if let Some(first) = self.find(now, place, input, out) {
-                    self.set_going(before, Trigger { place, input, deed, cause }, first, out);
+                    (Input::Timer(timer), Intervention::Fire(self.tables.nodes.at(index), timer));
+                if let Some(first) = self.find(now, index, input, out) {
+                    self.set_going(before, Trigger { index, input, deed, cause }, first, out);
                 }
             }
         }
@@ -277,22 +277,22 @@ impl StateSpace {
         }
         let Some(ticks) = self.rules.ticks else { return };
         let ticking = if ticks.clients { self.len() } else { self.servers() };
-        let shown = |place: usize| u16::from(self.tables.about(now[place]).ticks);
+        let shown = |index: usize| u16::from(self.tables.about(now[index]).ticks);
         let least = (0..ticking).map(shown).min().unwrap_or(0);
         let (most, apart) = (u16::from(ticks.most), u16::from(ticks.apart));
         if apart == 0 && least < most {
             let mut next = out.copy(now);
-            if (0..ticking).all(|place| self.befall(&mut next, place, Input::Tick, out)) {
+            if (0..ticking).all(|index| self.befall(&mut next, index, Input::Tick, out)) {
                 out.push(&next, Move { deed: Intervention::Tick(None), outcome: None });
             }
             return out.give_back(next);
         }
-        for place in 0..ticking {
-            let then = shown(place) + 1;
+        for index in 0..ticking {
+            let then = shown(index) + 1;
             if then <= most && then <= least + apart {
                 let mut next = out.copy(now);
-                if self.befall(&mut next, place, Input::Tick, out) {
-                    let deed = Intervention::Tick(Some(self.tables.nodes.at(place)));
+                if self.befall(&mut next, index, Input::Tick, out) {
+                    let deed = Intervention::Tick(Some(self.tables.nodes.at(index)));
                     out.push(&next, Move { deed, outcome: None });
                 }
                 out.give_back(next);
@@ -307,7 +307,7 @@ impl StateSpace {
             return;
         }
         let mut next = out.copy(now);
-        if (0..self.len()).all(|place| self.befall(&mut next, place, Input::Tick, out)) && next != now {
+        if (0..self.len()).all(|index| self.befall(&mut next, index, Input::Tick, out)) && next != now {
             out.push(&next, Move { deed: Intervention::Tick(None), outcome: None });
         }
         out.give_back(next);
@@ -317,15 +317,15 @@ impl StateSpace {
         let now = before.state;
         let cause = Cause { is_call: true, ..Cause::default() };
         for client in 0..self.tables.calls.len() {
-            let (place, at) = (self.servers() + client, self.at_client(client));
+            let (index, at) = (self.servers() + client, self.at_client(client));
             // The upper 16 bits count the client's calls, and the lower 16 their responses.
             let (called, answered) = (now[at] >> 16, now[at] & 0xffff);
             let has_more = (called as usize) < self.tables.calls[client];
-            if called == answered && has_more && self.tables.about(now[place]).is_up {
+            if called == answered && has_more && self.tables.about(now[index]).is_up {
                 let (input, deed) =
-                    (Input::Op(called), Intervention::Call(self.tables.nodes.at(place), called));
-                if let Some(first) = self.find(now, place, input, out) {
-                    self.set_going(before, Trigger { place, input, deed, cause }, first, out);
+                    (Input::Op(called), Intervention::Call(self.tables.nodes.at(index), called));
+                if let Some(first) = self.find(now, index, input, out) {
+                    self.set_going(before, Trigger { index, input, deed, cause }, first, out);
                 }
             }
         }
@@ -337,38 +337,38 @@ impl StateSpace {
         let drops = self.rules.network != Network::Set && !self.is_spent(now, Kind::Drop);
         let doubles = matches!(self.rules.network, Network::Multiset | Network::Fifo)
             && !self.is_spent(now, Kind::Duplicate);
-        for place in 0..if drops || doubles { now.len() - fixed } else { 0 } {
-            if !self.rules.network.is_next(&now[fixed..], place, &self.tables) {
+        for index in 0..if drops || doubles { now.len() - fixed } else { 0 } {
+            if !self.rules.network.is_next(&now[fixed..], index, &self.tables) {
                 continue;
             }
-            let message = now[fixed + place];
+            let message = now[fixed + index];
             let mut next = out.copy(now);
             if drops && self.spend(&mut next, Kind::Drop) {
-                next.remove(fixed + place);
+                next.remove(fixed + index);
                 out.push(&next, Move { deed: Intervention::Drop(message), outcome: None });
             }
             out.give_back(next);
             let mut next = out.copy(now);
             if doubles && self.spend(&mut next, Kind::Duplicate) {
-                next.insert(fixed + place, message);
+                next.insert(fixed + index, message);
                 out.push(&next, Move { deed: Intervention::Duplicate(message), outcome: None });
             }
             out.give_back(next);
         }
         self.lies(now, out);
         let may_crash = !self.is_spent(now, Kind::Crash) || !self.is_spent(now, Kind::Amnesia);
-        for place in 0..self.servers() {
-            if may_crash || !self.tables.about(now[place]).is_up {
-                self.crashes(now, place, out);
+        for index in 0..self.servers() {
+            if may_crash || !self.tables.about(now[index]).is_up {
+                self.crashes(now, index, out);
             }
         }
         self.cuts(now, out);
     }
 
-    fn crashes(&self, now: &[u32], place: usize, out: &mut Batch) {
-        let me = self.tables.nodes.at(place);
-        if !self.tables.about(now[place]).is_up {
-            return self.activate(now, place, Input::Boot, Intervention::Restart(me), out);
+    fn crashes(&self, now: &[u32], index: usize, out: &mut Batch) {
+        let me = self.tables.nodes.at(index);
+        if !self.tables.about(now[index]).is_up {
+            return self.activate(now, index, Input::Boot, Intervention::Restart(me), out);
         }
         let kinds = [
             (Kind::Crash, Input::Crash, Intervention::Crash(me)),
@@ -376,7 +376,7 @@ impl StateSpace {
         ];
         for (kind, what, deed) in kinds.into_iter().filter(|(kind, ..)| !self.is_spent(now, *kind)) {
             let mut next = out.copy(now);
-            if self.spend(&mut next, kind) && self.befall(&mut next, place, what, out) {
+            if self.spend(&mut next, kind) && self.befall(&mut next, index, what, out) {
                 out.push(&next, Move { deed, outcome: None });
             }
             out.give_back(next);

@@ -137,16 +137,16 @@ impl StateSpace {
         other: &mut Vec<u32>,
     ) -> u64 {
         let mut orbit = vec![state.clone()];
-        let mut place = 0;
-        while place < orbit.len() {
+        let mut index = 0;
+        while index < orbit.len() {
             for &member in ties {
                 let swap = swap_at(symmetry, member);
-                self.swap(symmetry, swap, &orbit[place], other);
+                self.swap(symmetry, swap, &orbit[index], other);
                 if !orbit.contains(other) {
                     orbit.push(other.clone());
                 }
             }
-            place += 1;
+            index += 1;
         }
         let found = orbit.len() as u64;
         if let Some(least) = orbit.into_iter().min() {
@@ -155,8 +155,8 @@ impl StateSpace {
         // Orbit-stabilizer theorem: the nodes with equal marks have `orders` permutations, of which `orders / found`
         // leave the state unchanged.
         let (mut orders, mut run) = (1_u64, 1_u64);
-        for (place, &member) in ties.iter().enumerate() {
-            let goes_on = place > 0 && ties[place - 1] + 1 == member;
+        for (index, &member) in ties.iter().enumerate() {
+            let goes_on = index > 0 && ties[index - 1] + 1 == member;
             run = if goes_on { run + 1 } else { 2 };
             orders *= run;
         }
@@ -278,11 +278,11 @@ impl StateSpace {
         let (one, two) = (symmetry.members[first], symmetry.members[first + 1]);
         to.clear();
         to.extend_from_slice(&state[..fixed]);
-        for (place, &local) in state[..nodes].iter().enumerate() {
-            let there = match place as u16 {
-                place if place == one => two,
-                place if place == two => one,
-                place => place,
+        for (index, &local) in state[..nodes].iter().enumerate() {
+            let there = match index as u16 {
+                index if index == one => two,
+                index if index == two => one,
+                index => index,
             };
             to[usize::from(there)] = self.renamed(symmetry, IdKind::Local, swap, local);
         }

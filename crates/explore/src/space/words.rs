@@ -25,14 +25,14 @@ impl StateSpace {
             Intervention::Call(client, number) => {
                 format!(
                     "{client} calls {}",
-                    self.model.op_words(self.tables.op_place(client.number(), number))
+                    self.model.op_words(self.tables.op_index(client.number(), number))
                 )
             }
             Intervention::Crash(node) => format!("{node} crashes"),
             Intervention::Amnesia(node) => format!("{node} crashes and loses its disk"),
             Intervention::Restart(node) => format!("{node} starts again"),
             Intervention::Cut(side) => {
-                let cut = (0..16).filter(|place| side >> place & 1 == 1).map(NodeId::server);
+                let cut = (0..16).filter(|index| side >> index & 1 == 1).map(NodeId::server);
                 let names: Vec<String> = cut.map(|node| node.to_string()).collect();
                 format!("{} cut off", names.join(", "))
             }

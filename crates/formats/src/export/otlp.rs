@@ -47,7 +47,7 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     // As text, spans take a tenth of the memory that JSON values do.
     let mut lanes = vec![String::new(); trace.nodes().len()];
     for (id, event) in events(session, until) {
-        let Some(lane) = trace.nodes().index(id.node).and_then(|place| lanes.get_mut(place)) else {
+        let Some(lane) = trace.nodes().index(id.node).and_then(|index| lanes.get_mut(index)) else {
             continue;
         };
         let lost = losses.remove(&id).unwrap_or_default();
@@ -135,9 +135,9 @@ fn span(
 }
 
 fn returned(session: &dyn Session, id: EventId, event: &EventRecord) -> Option<Ns> {
-    let Cause::Op(place) = event.cause else { return None };
+    let Cause::Op(position) = event.cause else { return None };
     let trace = session.trace();
-    let index = trace.lane(id.node)?.ops.get(place as usize)?.returned?;
+    let index = trace.lane(id.node)?.ops.get(position as usize)?.returned?;
     Some(trace.event(EventId { index, ..id })?.at())
 }
 

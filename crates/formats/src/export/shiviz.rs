@@ -27,8 +27,8 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
         // Writing to a string cannot fail.
         let _ = write!(out, "{} {{", hosts.name(id.node));
         let entries = std::iter::zip(&names, trace.past(id)).filter(|&(_, count)| count > 0);
-        for (place, (name, count)) in entries.enumerate() {
-            let comma = if place == 0 { "" } else { ", " };
+        for (index, (name, count)) in entries.enumerate() {
+            let comma = if index == 0 { "" } else { ", " };
             let _ = write!(out, "{comma}{name}: {count}");
         }
         let _ = write!(out, "}}\n{}", summary(session, id, event));

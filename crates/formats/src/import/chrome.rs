@@ -175,16 +175,16 @@ fn parents(slices: &[Slice], messages: &[(u32, u32)]) -> Vec<Option<u32>> {
     let mut parents = vec![None; slices.len()];
     // Stacks of open slices: one for the thread itself (key `None`), and one per asynchronous operation.
     let mut stacks: BTreeMap<Option<&str>, Vec<u32>> = BTreeMap::new();
-    for (slice, place) in slices.iter().zip(0..) {
+    for (slice, index) in slices.iter().zip(0..) {
         let open = stacks.entry(slice.operation.as_deref()).or_default();
         let is_around =
             |outer: &Slice| outer.lane == slice.lane && outer.to > slice.from && outer.to >= slice.to;
         while open.last().is_some_and(|&last| !is_around(&slices[last as usize])) {
             open.pop();
         }
-        parents[place as usize] = open.last().copied();
+        parents[index as usize] = open.last().copied();
         if slice.to > slice.from {
-            open.push(place);
+            open.push(index);
         }
     }
     for &(from, to) in messages {
@@ -199,7 +199,7 @@ fn parents(slices: &[Slice], messages: &[(u32, u32)]) -> Vec<Option<u32>> {
 impl Entries {
     fn lane(&mut self, entry: &Entry) -> u32 {
         let thread = thread(entry);
-        let lane = self.threads.place(&thread);
+        let lane = self.threads.index_of(&thread);
         if lane as usize == self.processes.len() {
             self.processes.push(id(&entry.pid).unwrap_or_default());
         }
@@ -244,11 +244,11 @@ impl Entries {
             phase @ ("s" | "t" | "f") => {
                 let Some(id) = flow_id(&entry) else { return };
                 let flow = format!("{} {} {id}", entry.cat, entry.name);
-                let (place, lane) = (self.points.len(), self.lane(&entry));
+                let (index, lane) = (self.points.len(), self.lane(&entry));
                 let tie =
                     if phase == "f" && entry.bp != "e" { BindingPoint::Next } else { BindingPoint::Around };
                 let role = Role::of(phase != "s", phase != "f");
-                self.points.push(Point { flow, place, at: ns(&entry.ts), lane, slice: None, role, tie });
+                self.points.push(Point { flow, index, at: ns(&entry.ts), lane, slice: None, role, tie });
             }
             "M" => {
                 let name = entry.args["name"].as_str().map(str::trim).filter(|name| !name.is_empty());

@@ -17,7 +17,7 @@ pub(super) type Clock = Vec<(u32, u64)>;
 type Past = Box<[(u32, u32)]>;
 
 fn count(past: &[(u32, u32)], lane: u32) -> u32 {
-    past.binary_search_by_key(&lane, |&(lane, _)| lane).map_or(0, |place| past[place].1)
+    past.binary_search_by_key(&lane, |&(lane, _)| lane).map_or(0, |index| past[index].1)
 }
 
 /// A contradiction between vector clocks.
@@ -84,7 +84,7 @@ impl ExternalTrace {
                     return Err(conflicts);
                 }
             }
-            line.iter().zip(1..).for_each(|(&(_, event), place)| places[event as usize] = place);
+            line.iter().zip(1..).for_each(|(&(_, event), index)| places[event as usize] = index);
         }
         if !conflicts.is_empty() {
             return Err(conflicts);

@@ -74,13 +74,13 @@ fn fields(state: Value) -> Option<Map<String, Value>> {
     }
 }
 
-fn state(fields: Map<String, Value>, place: usize, line: u32) -> State {
+fn state(fields: Map<String, Value>, index: usize, line: u32) -> State {
     // Quint notes which action was taken, and Apalache has a variable for it by convention.
     let names = ["mbt::actionTaken", "action_taken", "action", "_action"];
     let action = names.iter().find_map(|name| fields.get(*name)?.as_str().map(str::to_owned));
     let variables = fields.into_iter().filter(|(name, _)| name != "#meta" && !name.starts_with("mbt::"));
     let variables = variables.map(|(name, value)| (name, Rc::new(tla::of_json(value)))).collect();
-    State { action: action.unwrap_or_else(|| format!("step {place}")), variables, line }
+    State { action: action.unwrap_or_else(|| format!("step {index}")), variables, line }
 }
 
 /// Whether JSON is a bare list of states: its first two elements have the same variables, and do not look like records of a log.

@@ -83,7 +83,7 @@ struct Tag {
 }
 
 impl Process {
-    fn place(&self, processes: &mut Processes) -> u32 {
+    fn index_of(&self, processes: &mut Processes) -> u32 {
         let tag = |key: &str| self.tags.iter().find(|tag| tag.key == key).map(|tag| tag.value.clone());
         processes.of_resource(&self.service_name, tag)
     }
@@ -138,9 +138,9 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
         let line = json.line();
         let trace: Trace = json.value()?;
         let listed: BTreeMap<&String, u32> =
-            trace.processes.iter().map(|(id, process)| (id, process.place(&mut processes))).collect();
+            trace.processes.iter().map(|(id, process)| (id, process.index_of(&mut processes))).collect();
         for span in trace.spans {
-            let own = span.process.as_ref().map(|process| process.place(&mut processes));
+            let own = span.process.as_ref().map(|process| process.index_of(&mut processes));
             let process = own.or_else(|| listed.get(&span.process_id).copied()).unwrap_or(unknown);
             spans.push(span.into_span(process, line));
         }

@@ -84,10 +84,10 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
             }
             Object::Violation {} => continue,
         };
-        let place = events.len() as u32;
-        senders.extend(sends.into_iter().map(|message| (message, place)));
+        let index = events.len() as u32;
+        senders.extend(sends.into_iter().map(|message| (message, index)));
         let received = come.remove(&node).unwrap_or_default();
-        events.push(Event { lane: lanes.place(&node), label, at: Some(true_ns), line });
+        events.push(Event { lane: lanes.index_of(&node), label, at: Some(true_ns), line });
         if let Some(cause) = cause.filter(|_| message.is_some()) {
             let Some(&from) = places.get(&cause) else {
                 let text = format!(
@@ -97,10 +97,10 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
                 return Err(BadTrace::new(line, text));
             };
             // An event of an imported log may receive several messages at once.
-            messages.extend(received.into_iter().filter(|&other| other != from).map(|other| (other, place)));
-            messages.push((from, place));
+            messages.extend(received.into_iter().filter(|&other| other != from).map(|other| (other, index)));
+            messages.push((from, index));
         }
-        places.insert(id, place);
+        places.insert(id, index);
     }
     cuts.check(events.len())?;
     let trace = ExternalTrace::of_messages(lanes.named(&services), events, messages, pause).await?;

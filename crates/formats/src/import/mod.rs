@@ -183,11 +183,11 @@ impl ExternalTrace {
 
     /// Whether one event could have caused the other. O(log lanes).
     pub fn happens_before(&self, first: u32, then: u32) -> bool {
-        let (Some(event), Some(&place)) = (self.events.get(first as usize), self.places.get(first as usize))
+        let (Some(event), Some(&index)) = (self.events.get(first as usize), self.places.get(first as usize))
         else {
             return false;
         };
-        first != then && self.vector_entry(then, event.lane) >= place
+        first != then && self.vector_entry(then, event.lane) >= index
     }
 }
 
@@ -198,14 +198,14 @@ struct Lanes {
 }
 
 impl Lanes {
-    fn place(&mut self, name: &str) -> u32 {
-        if let Some(&place) = self.places.get(name) {
-            return place;
+    fn index_of(&mut self, name: &str) -> u32 {
+        if let Some(&index) = self.places.get(name) {
+            return index;
         }
-        let place = self.names.len() as u32;
+        let index = self.names.len() as u32;
         self.names.push(name.to_owned());
-        self.places.insert(name.to_owned(), place);
-        place
+        self.places.insert(name.to_owned(), index);
+        index
     }
 
     /// Renames lanes. Lanes whose new names would collide keep their old ones.

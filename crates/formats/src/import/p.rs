@@ -72,8 +72,8 @@ async fn schedule(
         // The lane already shows the machine's name.
         let rest = log.strip_prefix(&who).map_or(log.as_str(), str::trim_start);
         let label = if rest.is_empty() { kind } else { rest.to_owned() };
-        let event = Event { lane: lanes.place(&who), label, at: None, line };
-        let count = |(name, count): (&String, &Value)| Some((lanes.place(name), whole(count)?));
+        let event = Event { lane: lanes.index_of(&who), label, at: None, line };
+        let count = |(name, count): (&String, &Value)| Some((lanes.index_of(name), whole(count)?));
         let Some(clock) = clock.iter().map(count).collect() else {
             return Err(BadTrace::new(line, "a vector clock has a whole number for each machine"));
         };

@@ -43,10 +43,12 @@ pub(super) async fn read(
     for (line, step) in numbered(text) {
         pauses::after(line as usize, pause).await;
         let Some(step) = cuts.line::<LoggedStep>(line, step)? else { continue };
-        let lane = lanes.place(&name(&step.archetype_name, &step.own));
+        let lane = lanes.index_of(&name(&step.archetype_name, &step.own));
         let event = Event { lane, label: label(&step), at: None, line };
-        let clock =
-            step.clock.iter().map(|((archetype, own), count)| (lanes.place(&name(archetype, own)), *count));
+        let clock = step
+            .clock
+            .iter()
+            .map(|((archetype, own), count)| (lanes.index_of(&name(archetype, own)), *count));
         events.push((event, clock.collect()));
     }
     cuts.check(events.len())?;

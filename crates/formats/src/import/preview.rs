@@ -74,8 +74,8 @@ fn mark(lines: &mut [Line], starts: &[usize], event: &Regex, found: &Captures<'_
             continue;
         }
         end = group.end();
-        for place in line_of(group.start())..=line_of(group.end() - 1) {
-            let (line, start) = (&mut lines[place], starts[place]);
+        for index in line_of(group.start())..=line_of(group.end() - 1) {
+            let (line, start) = (&mut lines[index], starts[index]);
             let from = group.start().max(start) - start;
             let to = (group.end() - start).min(line.text.len());
             if from < to {

@@ -53,9 +53,11 @@ pub async fn opened(
     let last = trace.events.len().checked_sub(1);
     let repeated = trace.repeats_from.map(|event| event as usize).filter(|&event| Some(event) != last);
     let repeated = repeated.map(|event| (event, "The loop begins here, and repeats for ever."));
-    for (place, text) in last.zip(trace.about()).into_iter().chain(repeated) {
-        let event =
-            EventId { node: NodeId::server(trace.events[place].lane as u16), index: trace.places[place] };
+    for (position, text) in last.zip(trace.about()).into_iter().chain(repeated) {
+        let event = EventId {
+            node: NodeId::server(trace.events[position].lane as u16),
+            index: trace.places[position],
+        };
         let end = (0..=text.len().min(MAX_TEXT)).rev().find(|&end| text.is_char_boundary(end));
         scenario.push(Ns::ZERO, Action::Note { event, text: text[..end.unwrap_or(0)].to_owned() });
     }

@@ -240,7 +240,7 @@ impl Part {
             self.skip(&text[from..begin], line);
             // The host of an initial state may be a placeholder, which gets no lane.
             if !text[begin..].starts_with("State 1:") {
-                self.lanes.place(host);
+                self.lanes.index_of(host);
             }
             let Some(clock) = read_clock(clock, &mut self.lanes) else {
                 let text = crate::text::excerpt(clock);
@@ -251,7 +251,7 @@ impl Part {
             // TLC prints the initial state too, in which nothing has happened.
             let is_initial = event.starts_with("Init") || text[begin..].starts_with("State 1:");
             if !(is_initial && clock.iter().all(|&(_, count)| count == 0)) {
-                let lane = self.lanes.place(host);
+                let lane = self.lanes.index_of(host);
                 self.events.push((Event { lane, label: event.to_owned(), at, line: *line }, clock));
             }
             *line += count_newlines(&text[begin..whole.end()]);
@@ -326,7 +326,7 @@ impl serde::de::Visitor<'_> for Place<'_> {
     }
 
     fn visit_str<E: serde::de::Error>(self, name: &str) -> Result<u32, E> {
-        Ok(self.0.place(name))
+        Ok(self.0.index_of(name))
     }
 }
 

@@ -124,9 +124,9 @@ fn caller(spans: &[Span], known: &HalvesById<'_>, span: &Span) -> Option<u32> {
 /// Pairs of cause and effect, and the parent of each span.
 async fn causes(spans: &[Span], pause: &impl AsyncFn()) -> (Vec<(u32, u32)>, Vec<Option<u32>>) {
     let mut known: HalvesById<'_> = BTreeMap::new();
-    for (span, place) in spans.iter().zip(0..) {
-        pauses::after(place as usize, pause).await;
-        known.entry(&span.id).or_default()[usize::from(span.is_shared)].push(place);
+    for (span, index) in spans.iter().zip(0..) {
+        pauses::after(index as usize, pause).await;
+        known.entry(&span.id).or_default()[usize::from(span.is_shared)].push(index);
     }
     let (mut causes, mut parents) = (Vec::new(), Vec::new());
     for (span, to) in spans.iter().zip(0..) {
@@ -163,7 +163,7 @@ pub(super) async fn trace(
     let mut sorted: Vec<u32> = (0..spans.len() as u32).collect();
     sorted.sort_by_key(|&span| (lane(span), ranks[span as usize]));
     let mut places = vec![0; spans.len()];
-    sorted.iter().zip(0..).for_each(|(&span, place)| places[span as usize] = place);
+    sorted.iter().zip(0..).for_each(|(&span, index)| places[span as usize] = index);
     let cyclic = causes.iter().filter(|&&(from, to)| !is_forward(from, to)).count();
     let messages = causes.into_iter().filter(|&(from, to)| lane(from) != lane(to) && is_forward(from, to));
     let mut messages: Vec<_> =

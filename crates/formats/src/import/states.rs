@@ -70,7 +70,7 @@ async fn steps(
     let (mut lanes, mut events, mut messages, mut firsts) =
         (Lanes::default(), Vec::new(), Vec::new(), vec![0]);
     for node in nodes {
-        lanes.place(node);
+        lanes.index_of(node);
     }
     // For each message, the events that sent a copy which has not arrived.
     let mut sent: BTreeMap<&Value, VecDeque<u32>> = BTreeMap::new();
@@ -86,7 +86,7 @@ async fn steps(
             // In a single-state trace, show all variables as changed.
             let before = if states.len() == 1 { &nothing } else { before };
             let label = label(&state.action, changes(before, state, place.as_deref()));
-            let lane = lanes.place(place.as_deref().unwrap_or("specification"));
+            let lane = lanes.index_of(place.as_deref().unwrap_or("specification"));
             events.push(Event { lane, label, at: None, line: state.line });
         }
         let (old, new) = (records(before), records(state));
@@ -121,13 +121,13 @@ struct ClockedEvents {
 /// Reads the variables `Host` and `Clock`, if the states have them.
 fn clocked(states: &[State], notes: &mut Vec<String>) -> Option<ClockedEvents> {
     let (mut all, mut last, mut idle) = (ClockedEvents::default(), None, Vec::new());
-    for (place, state) in states.iter().enumerate() {
+    for (index, state) in states.iter().enumerate() {
         all.firsts.push(all.events.len() as u32);
         let stamp = stamp(state);
         let has_ticked =
             |(host, clock): &(&str, BTreeMap<String, u64>)| clock.get(*host).is_some_and(|&own| own > 0);
         // Skip the initial state unless its clock has ticked.
-        if place == 0 && !stamp.as_ref().is_some_and(has_ticked) {
+        if index == 0 && !stamp.as_ref().is_some_and(has_ticked) {
             continue;
         }
         let Some((host, clock)) = &stamp else {
@@ -145,8 +145,8 @@ fn clocked(states: &[State], notes: &mut Vec<String>) -> Option<ClockedEvents> {
             idle.push(state.line);
             continue;
         }
-        let lane = all.lanes.place(host);
-        let clock = clock.iter().map(|(name, &count)| (all.lanes.place(name), count)).collect();
+        let lane = all.lanes.index_of(host);
+        let clock = clock.iter().map(|(name, &count)| (all.lanes.index_of(name), count)).collect();
         all.events.push((Event { lane, label: state.action.clone(), at: None, line: state.line }, clock));
         last = stamp;
     }

@@ -63,9 +63,9 @@ impl Value {
     pub fn at(&self, name: &str) -> Option<&Value> {
         match self {
             Value::Function(pairs) | Value::Record(pairs) => {
-                let place =
+                let index =
                     pairs.binary_search_by_key(&Some(natural(name)), |(key, _)| key.name().map(natural));
-                Some(&pairs[place.ok()?].1)
+                Some(&pairs[index.ok()?].1)
             }
             Value::Sequence(values) => values.get(name.parse::<usize>().ok()?.checked_sub(1)?),
             _ => None,
@@ -78,7 +78,7 @@ impl Value {
             Value::Function(pairs) | Value::Record(pairs) => {
                 pairs.iter().map(|(key, _)| key.name().map(str::to_owned)).collect()
             }
-            Value::Sequence(values) => Some((1..=values.len()).map(|place| place.to_string()).collect()),
+            Value::Sequence(values) => Some((1..=values.len()).map(|index| index.to_string()).collect()),
             _ => None,
         }
     }
@@ -87,8 +87,8 @@ impl Value {
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fn list(f: &mut fmt::Formatter<'_>, values: &[Value]) -> fmt::Result {
-            for (place, value) in values.iter().enumerate() {
-                write!(f, "{}{value}", if place > 0 { ", " } else { "" })?;
+            for (index, value) in values.iter().enumerate() {
+                write!(f, "{}{value}", if index > 0 { ", " } else { "" })?;
             }
             Ok(())
         }
@@ -111,8 +111,8 @@ impl fmt::Display for Value {
             }
             Value::Function(pairs) | Value::Record(pairs) => {
                 f.write_str("[")?;
-                for (place, (key, value)) in pairs.iter().enumerate() {
-                    write!(f, "{}{key}: {value}", if place > 0 { ", " } else { "" })?;
+                for (index, (key, value)) in pairs.iter().enumerate() {
+                    write!(f, "{}{key}: {value}", if index > 0 { ", " } else { "" })?;
                 }
                 f.write_str("]")
             }

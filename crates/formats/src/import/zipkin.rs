@@ -201,7 +201,7 @@ fn push_span_halves(span: &ZipkinSpan, line: u32, processes: &mut Processes, spa
         span.tags.contains_key("error") || span.binary_annotations.iter().any(|tag| tag.key == "error");
     for SpanHalf { endpoint, at, lasted, is_server, is_fragment } in span.halves() {
         spans.push(Span {
-            lane: processes.place(endpoint.parts(is_server)),
+            lane: processes.index_of(endpoint.parts(is_server)),
             at,
             lasted,
             line,

@@ -151,8 +151,8 @@ fn take_moves(
 ) -> Result<Option<String>, BadLink> {
     let registry = names.protocols();
     let is_text = |(key, text): &(String, String)| holds_moves(name, key, text, &registry);
-    let Some(place) = pairs.iter().position(is_text) else { return Ok(None) };
-    let (_, text) = pairs.remove(place);
+    let Some(index) = pairs.iter().position(is_text) else { return Ok(None) };
+    let (_, text) = pairs.remove(index);
 
     let is_setting = |key: &str| {
         key.starts_with(PARAM_PREFIX) || ["nodes", "seed", "until", "quiet", "tidy"].contains(&key)

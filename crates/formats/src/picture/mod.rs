@@ -431,7 +431,7 @@ impl PictureLayout {
         let way = (self.layout.x_of(self.ends.1.instant()).min(self.part.1) - from).max(0.0);
         let seconds = (way / self.scale() / PX_PER_S).clamp(1.0, MAX_S);
         let count = (seconds * f64::from(FRAMES_PER_S)).round();
-        let moment = |place: u32| self.layout.time_at(from + way * f64::from(place) / count);
-        (0..=count as u32).map(|place| Key::end_of(moment(place))).collect()
+        let moment = |index: u32| self.layout.time_at(from + way * f64::from(index) / count);
+        (0..=count as u32).map(|index| Key::end_of(moment(index))).collect()
     }
 }

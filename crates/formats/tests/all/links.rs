@@ -63,7 +63,7 @@ fn an_edited_scenario_is_packed_and_survives_whole() {
 #[test]
 fn text_that_looks_like_something_else_stays_what_it_is() {
     let mut document = raft();
-    for (place, value) in [
+    for (index, value) in [
         json!("3s"),
         json!("7"),
         json!("a&b=c#d"),
@@ -76,8 +76,8 @@ fn text_that_looks_like_something_else_stays_what_it_is() {
     .into_iter()
     .enumerate()
     {
-        document.view.insert(format!("v{place}"), value.clone());
-        document.scenario.params.insert(format!("p{place}"), value);
+        document.view.insert(format!("v{index}"), value.clone());
+        document.scenario.params.insert(format!("p{index}"), value);
     }
     let link = to_fragment(&document, names());
     assert!(link.starts_with("raft?"), "{link}");

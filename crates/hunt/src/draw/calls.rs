@@ -103,7 +103,8 @@ impl Calls {
             (1..u32::MAX).find(|number| self.numbers.insert(format!("{}{number}", client.number() + 1)));
         let mut op = fill_op(&template, Chance::new(self.seed), client, number.unwrap_or_default());
         while op.contains("{s}") {
-            op = op.replacen("{s}", &NodeId::server(dice.place(self.servers.into()) as u16).to_string(), 1);
+            op =
+                op.replacen("{s}", &NodeId::server(dice.index_of(self.servers.into()) as u16).to_string(), 1);
         }
 
         self.keys.extend(op.split(' ').nth(1).filter(|_| !is_read(&op, &self.reads)).map(str::to_owned));
@@ -116,7 +117,7 @@ impl Calls {
         let (start, value) = template.rsplit_once(' ').filter(|(_, value)| value.contains("{n}"))?;
         let is_number = value.replace("{n}", "").replace("{c}", "").bytes().all(|byte| byte.is_ascii_digit());
         (is_number && !self.awkward.is_empty() && dice.percent(50))
-            .then(|| format!("{start} {}", self.awkward.swap_remove(dice.place(self.awkward.len()))))
+            .then(|| format!("{start} {}", self.awkward.swap_remove(dice.index_of(self.awkward.len()))))
     }
 }
 

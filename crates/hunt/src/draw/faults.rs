@@ -190,7 +190,7 @@ impl<'a> Aim<'a> {
     }
 
     pub fn server(&mut self) -> NodeId {
-        NodeId::server(self.dice.place(self.trace().nodes().servers.into()) as u16)
+        NodeId::server(self.dice.index_of(self.trace().nodes().servers.into()) as u16)
     }
 
     /// Picks the target event's node if it is a client, else an idle client, else any client.
@@ -226,12 +226,12 @@ impl<'a> Aim<'a> {
         let nodes = self.trace().nodes();
         let mut sides =
             [vec![victim], nodes.iter().filter(|&node| !node.is_client() && node != victim).collect()];
-        for _ in 0..self.dice.place(usize::from(nodes.servers).div_ceil(2)) {
-            let other = sides[1].remove(self.dice.place(sides[1].len()));
+        for _ in 0..self.dice.index_of(usize::from(nodes.servers).div_ceil(2)) {
+            let other = sides[1].remove(self.dice.index_of(sides[1].len()));
             sides[0].push(other);
         }
         if sides[1].is_empty() || self.dice.percent(35) {
-            (0..nodes.clients).for_each(|client| sides[self.dice.place(2)].push(NodeId::client(client)));
+            (0..nodes.clients).for_each(|client| sides[self.dice.index_of(2)].push(NodeId::client(client)));
         }
         sides.iter_mut().for_each(|side| side.sort());
         let one_way = self.dice.percent(20);
@@ -300,7 +300,7 @@ impl<'a> Aim<'a> {
                         .facts(received(self.trace(), self.dice.pick(receipts)?.1)?),
                 );
             }
-            let (&name, &truth) = facts.iter().nth(self.dice.place(facts.len()))?;
+            let (&name, &truth) = facts.iter().nth(self.dice.index_of(facts.len()))?;
             let lie = self.dice.one_of([0, 0, 1, truth.saturating_sub(1), truth.saturating_add(1), truth]);
             (field, value) = (Some(name.to_owned()), Some(lie));
         }
@@ -334,7 +334,7 @@ impl<'a> Aim<'a> {
             [event.node, coverage::deposed_leader(trace, Key::end_of(now)).filter(|&old| old != event.node)?];
         let mut sides = leaders.map(|leader| vec![leader]);
         for node in coverage::servers(trace).filter(|node| !leaders.contains(node)) {
-            sides[self.dice.place(2)].push(node);
+            sides[self.dice.index_of(2)].push(node);
         }
         sides.iter_mut().for_each(|side| side.sort());
         self.end_faults(scenario, at, true, false);

@@ -25,7 +25,7 @@ pub(crate) fn lasting_fault(parent: &Trial, dice: &mut Dice) -> Option<Scenario>
     for group in &mut groups {
         while group.len() > needed && (missing.is_empty() || dice.percent(85)) {
             let leader = group.iter().position(leads).filter(|_| dice.percent(75));
-            missing.push(group.remove(leader.unwrap_or_else(|| dice.place(group.len()))));
+            missing.push(group.remove(leader.unwrap_or_else(|| dice.index_of(group.len()))));
         }
     }
     if missing.is_empty() {

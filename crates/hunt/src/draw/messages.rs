@@ -17,9 +17,9 @@ impl Aim<'_> {
             messages = vec![received(trace, event)?];
         }
         // Leave a random subset of the messages unharmed, but never all of them.
-        let spared = self.dice.place(messages.len());
+        let spared = self.dice.index_of(messages.len());
         for _ in 0..spared {
-            messages.swap_remove(self.dice.place(messages.len()));
+            messages.swap_remove(self.dice.index_of(messages.len()));
         }
         for message in messages {
             let sent = trace.message(message).filter(|record| !record.by_hand)?.sent.0;
@@ -60,12 +60,12 @@ impl Aim<'_> {
 
     /// Replays a few consecutive messages of `old`, usually the last ones.
     fn repeat_some(&mut self, writer: &mut Writer<'_>, old: &[MsgId], at: Ns) -> Option<()> {
-        let end = if self.dice.percent(60) { old.len() } else { 1 + self.dice.place(old.len()) };
+        let end = if self.dice.percent(60) { old.len() } else { 1 + self.dice.index_of(old.len()) };
         let some = old
             .get(end.saturating_sub(self.dice.one_of([1, 2, 4, 6]))..end)
             .filter(|some| !some.is_empty())?;
-        for (&message, place) in some.iter().zip(0..) {
-            writer.repeat(message, self.trace().message(message)?.sent.0, at + Ns::us(place));
+        for (&message, index) in some.iter().zip(0..) {
+            writer.repeat(message, self.trace().message(message)?.sent.0, at + Ns::us(index));
         }
         Some(())
     }

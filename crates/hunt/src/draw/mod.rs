@@ -215,7 +215,7 @@ fn moment(moments: &Moments, from: Ns, span: Ns, favourite: MomentKind, dice: &m
             MomentKind::Return => &moments.returns,
 
             MomentKind::Receipt => {
-                moments.receipts.values().nth(dice.place(moments.receipts.len())).unwrap_or(&moments.all)
+                moments.receipts.values().nth(dice.index_of(moments.receipts.len())).unwrap_or(&moments.all)
             }
             MomentKind::Any => &moments.all,
         };

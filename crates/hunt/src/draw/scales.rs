@@ -114,7 +114,7 @@ impl Draft {
     }
 
     fn server(&self, dice: &mut Dice) -> NodeId {
-        NodeId::server(dice.place(self.scenario.nodes.into()) as u16)
+        NodeId::server(dice.index_of(self.scenario.nodes.into()) as u16)
     }
 
     fn draw_network(&mut self, dice: &mut Dice) {
@@ -165,7 +165,7 @@ impl Draft {
         let mut at = Ns::ms(dice.one_of([1, 1, 400, 1_000]));
         let mut node = self.server(dice);
         for _ in 0..dice.between(4, 16) {
-            match steps[dice.place(steps.len())] {
+            match steps[dice.index_of(steps.len())] {
                 Stimulus::Call => self.call(at, node, dice),
                 Stimulus::Race => self.race(at, node, dice),
                 Stimulus::Burst => self.call_in_burst(at, node, dice),
@@ -271,7 +271,7 @@ impl Draft {
     }
 
     fn caller(&self, dice: &mut Dice) -> NodeId {
-        NodeId::client(dice.place(self.callers.into()) as u16)
+        NodeId::client(dice.index_of(self.callers.into()) as u16)
     }
 
     fn push_call(&mut self, at: Ns, client: NodeId, template: &str, node: Option<NodeId>, dice: &mut Dice) {
@@ -334,7 +334,7 @@ impl Draft {
         let reads = if self.has_calls() { self.calls.reading(dice) } else { Vec::new() };
         let mut servers = self.running(at);
         for client in (first..MAX_CLIENTS).take(servers.len()).map(NodeId::client) {
-            let server = servers.swap_remove(dice.place(servers.len()));
+            let server = servers.swap_remove(dice.index_of(servers.len()));
             for read in &reads {
                 self.push_call(at, client, read, Some(server), dice);
             }

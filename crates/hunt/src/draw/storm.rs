@@ -33,7 +33,7 @@ pub(crate) fn storm(scenario: &mut Scenario, mix: &Mix, dice: &mut Dice) {
     let mut node = NodeId::server(0);
     while at < end && may_restart && pause > 0 {
         if dice.percent(40) {
-            node = NodeId::server(dice.place(nodes.servers.into()) as u16);
+            node = NodeId::server(dice.index_of(nodes.servers.into()) as u16);
         }
         writer.push(at, Action::Crash { node });
         at = at + dice.ms(1, 60);

@@ -132,13 +132,13 @@ pub(super) fn aim_again(mut scenario: Scenario, session: &dyn Session, aims: &[A
 /// Finds the target nearest to `at` that matches `was`. Returns its number, and the time for an entry aimed at it.
 fn nearest(session: &dyn Session, action: &Action, at: Ns, was: &Description) -> Option<(u32, Ns)> {
     let trace = session.trace();
-    let around = |place: usize| {
-        (place.saturating_sub(MATCH_SEARCH_RADIUS) + 1..=place + MATCH_SEARCH_RADIUS)
+    let around = |position: usize| {
+        (position.saturating_sub(MATCH_SEARCH_RADIUS) + 1..=position + MATCH_SEARCH_RADIUS)
             .map(|number| number as u32)
     };
     let mut candidates: Vec<(u32, Ns, Target)> = match action.target() {
         Target::Message(MsgId { node, .. }) | Target::Copy(MsgId { node, .. }) => {
-            let place = trace.lane(node)?.messages.partition_point(|message| message.sent.0 < at);
+            let position = trace.lane(node)?.messages.partition_point(|message| message.sent.0 < at);
             let sent = |seq| {
                 Some((
                     seq,
@@ -146,10 +146,10 @@ fn nearest(session: &dyn Session, action: &Action, at: Ns, was: &Description) ->
                     Target::Message(MsgId::new(node, seq)),
                 ))
             };
-            around(place).filter_map(sent).collect()
+            around(position).filter_map(sent).collect()
         }
         Target::Activation(EventId { node, .. }) => {
-            let place = trace.lane(node)?.events.partition_point(|event| event.at() < at);
+            let position = trace.lane(node)?.events.partition_point(|event| event.at() < at);
             let event = |index| {
                 Some((
                     index,
@@ -157,7 +157,7 @@ fn nearest(session: &dyn Session, action: &Action, at: Ns, was: &Description) ->
                     Target::Activation(EventId { node, index }),
                 ))
             };
-            around(place).filter_map(event).collect()
+            around(position).filter_map(event).collect()
         }
         Target::Timer(TimerId { node, .. }) if matches!(action, Action::Suppress { .. }) => {
             let timers = trace.lane(node)?.timers.iter().zip(1..);

@@ -183,8 +183,8 @@ impl Edit {
             }
             Edit::EndSooner => scenario.until = scenario.until.min(fails + SLACK),
             Edit::RemoveParam(key) => drop(scenario.params.remove(&key)),
-            Edit::RemoveLink(place) if place >= scenario.network.links.len() => return None,
-            Edit::RemoveLink(place) => drop(scenario.network.links.remove(place)),
+            Edit::RemoveLink(index) if index >= scenario.network.links.len() => return None,
+            Edit::RemoveLink(index) => drop(scenario.network.links.remove(index)),
             Edit::RemoveServers { among, .. } if among != scenario.nodes => return None,
             Edit::RemoveClients(gone) | Edit::RemoveServers { gone, .. } => {
                 nodes::remove(&mut scenario, &gone)?
@@ -193,7 +193,7 @@ impl Edit {
                 pin_servers(&mut scenario, trial, *gone.first()?);
                 nodes::remove(&mut scenario, &gone)?;
             }
-            Edit::Simplify(place) => SIMPLIFICATIONS[place](&mut scenario),
+            Edit::Simplify(index) => SIMPLIFICATIONS[index](&mut scenario),
             Edit::LimitGaps(most) => gaps::limit(&mut scenario, fails, most),
             Edit::ShortenGap { gap, percent } => gaps::shorten(&mut scenario, fails, gap, percent)?,
             Edit::Calm(seed) => {

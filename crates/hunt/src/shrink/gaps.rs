@@ -56,8 +56,8 @@ pub(super) fn limit(scenario: &mut Scenario, fails: Ns, most: Ns) {
     }
 }
 
-pub(super) fn shorten(scenario: &mut Scenario, fails: Ns, place: usize, percent: u64) -> Option<()> {
-    let gap = *gaps(scenario, fails).get(place)?;
+pub(super) fn shorten(scenario: &mut Scenario, fails: Ns, index: usize, percent: u64) -> Option<()> {
+    let gap = *gaps(scenario, fails).get(index)?;
     match percent {
         0 => take_from(scenario, gap, gap.length.since(CLOSED_GAP_LENGTH), Ns::ms(1)),
         _ => take_from(scenario, gap, Ns(gap.length.0 / 100 * (100 - percent)), GAP_SHRINK_STEP),

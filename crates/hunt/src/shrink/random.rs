@@ -60,11 +60,11 @@ fn less_chance(network: &mut Network, dice: &mut Dice) {
 /// Removes up to `count` faults: either consecutive ones, or each picked at random.
 fn remove_faults(scenario: &mut Scenario, count: usize, dice: &mut Dice) {
     let mut faults: Vec<_> = script::faults(scenario).iter().map(script::ids).collect();
-    let first = dice.place(faults.len());
+    let first = dice.index_of(faults.len());
     let is_in_a_row = dice.percent(50);
     for _ in 0..count.min(faults.len()) {
-        let place = if is_in_a_row { first.min(faults.len() - 1) } else { dice.place(faults.len()) };
-        let fault = faults.remove(place);
+        let index = if is_in_a_row { first.min(faults.len() - 1) } else { dice.index_of(faults.len()) };
+        let fault = faults.remove(index);
         scenario.script.retain(|entry| !fault.contains(&entry.id));
     }
 }
@@ -97,12 +97,12 @@ fn move_entries(scenario: &mut Scenario, dice: &mut Dice) {
     let earlier = dice.ms(0, most);
     let moved = |at: Ns| (at + later).since(earlier);
 
-    let place = dice.place(scenario.script.len());
-    let Some(entry) = scenario.script.get_mut(place) else { return };
+    let index = dice.index_of(scenario.script.len());
+    let Some(entry) = scenario.script.get_mut(index) else { return };
     let from = entry.at;
     match (&mut entry.action, dice.between(0, 3)) {
         (Action::Op { node: Some(node), .. }, 0) => {
-            *node = NodeId::server(dice.place(scenario.nodes.into()) as u16)
+            *node = NodeId::server(dice.index_of(scenario.nodes.into()) as u16)
         }
         (Action::Cut { until: Some(end), .. } | Action::Partition { until: Some(end), .. }, 0) => {
             *end = *end + later

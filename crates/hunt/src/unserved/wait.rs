@@ -68,8 +68,8 @@ fn collect(path: String, value: &Value, is_time: bool, waits: &mut Vec<Wait>) {
     for (name, field) in value.as_object().into_iter().flatten() {
         collect(format!("{path}.{name}"), field, matches!(name.as_str(), "timeout" | "deadline"), waits);
     }
-    for (place, item) in value.as_array().into_iter().flatten().enumerate() {
-        collect(format!("{path}.{place}"), item, false, waits);
+    for (index, item) in value.as_array().into_iter().flatten().enumerate() {
+        collect(format!("{path}.{index}"), item, false, waits);
     }
 }
 

@@ -110,8 +110,8 @@ impl Director {
 
     /// Delivers the messages addressed to `node` among `schedule.messages[first..]`.
     fn deliver_since(&mut self, first: usize, node: NodeId) {
-        for place in first..self.sorted {
-            let name = self.schedule.messages[place].name;
+        for index in first..self.sorted {
+            let name = self.schedule.messages[index].name;
             if name.to == node {
                 self.deliver(name);
             }
@@ -144,8 +144,8 @@ impl Director {
     /// Delivers the next message in flight, subject to the random faults of `noise`. Returns false if there is none.
     pub fn deliver_next(&mut self) -> bool {
         let Noise { reorder, set_aside, copy, old, restart, time_out, cluster } = self.noise;
-        let place = if self.dice.percent(reorder) { self.dice.place(self.in_flight.len()) } else { 0 };
-        let Some(name) = self.in_flight.remove(place) else { return false };
+        let index = if self.dice.percent(reorder) { self.dice.index_of(self.in_flight.len()) } else { 0 };
+        let Some(name) = self.in_flight.remove(index) else { return false };
         if self.dice.percent(set_aside) {
             return true;
         }

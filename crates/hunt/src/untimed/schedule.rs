@@ -27,7 +27,7 @@ pub(crate) struct Name {
     /// The number of the step that sent the message, or 0 if it was sent at the start of the run.
     step: u32,
     /// The number of earlier messages of that step on the same link.
-    place: usize,
+    index: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -184,8 +184,8 @@ impl Schedule {
                 let to = record.to;
                 let previous =
                     self.messages[first..].iter().rfind(|it| it.name.from == from && it.name.to == to);
-                let place = previous.map_or(0, |previous| previous.name.place + 1);
-                self.messages.push(Message { id, name: Name { from, to, step, place }, has_arrived: false });
+                let index = previous.map_or(0, |previous| previous.name.index + 1);
+                self.messages.push(Message { id, name: Name { from, to, step, index }, has_arrived: false });
             }
         }
         self.listed = trace.order().len();

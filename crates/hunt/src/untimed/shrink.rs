@@ -113,9 +113,9 @@ impl StepShrinker {
     /// Removes crashes inside steps, wrong clocks, options and idle clients, where the run fails without them.
     fn simplify(&mut self) {
         self.substitutes = false;
-        for place in 0..self.best.steps().len() {
+        for index in 0..self.best.steps().len() {
             let mut steps = self.best.steps().clone();
-            if let Some((_, Step::Deliver { crash_after: after @ Some(_), .. })) = steps.get_mut(place) {
+            if let Some((_, Step::Deliver { crash_after: after @ Some(_), .. })) = steps.get_mut(index) {
                 *after = None;
                 self.attempt(self.scenario(), steps);
             }

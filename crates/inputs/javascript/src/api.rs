@@ -107,8 +107,8 @@ pub(crate) fn word(heap: &mut Heap, word: &str) -> Result<Value> {
 
 pub(crate) fn node_name(node: NodeId) -> Value {
     // `peers` needs these names in most steps, and formatting is slow.
-    let place = usize::from(node.number());
-    match "ABCDEFGHIJKLMNOPQRSTUVWXYZ".get(place..=place) {
+    let index = usize::from(node.number());
+    match "ABCDEFGHIJKLMNOPQRSTUVWXYZ".get(index..=index) {
         Some(letter) if !node.is_client() => Value::text(letter),
         _ => Value::Text(eco_format!("{node}")),
     }
@@ -153,13 +153,13 @@ impl<'a, 'c> Api<'a, 'c> {
     }
 
     fn list(&mut self, heap: &mut Heap, name: &'static str) -> Result<Value> {
-        let (place, without) = if name == "peers" { (1, Some(self.me()?)) } else { (0, None) };
-        if self.lists[place].is_none() {
+        let (index, without) = if name == "peers" { (1, Some(self.me()?)) } else { (0, None) };
+        if self.lists[index].is_none() {
             let servers =
                 (0..self.world.servers).map(NodeId::server).filter(|&server| Some(server) != without);
-            self.lists[place] = Some(heap.fixed_array(name, servers.map(node_name).collect())?);
+            self.lists[index] = Some(heap.fixed_array(name, servers.map(node_name).collect())?);
         }
-        Ok(self.lists[place].clone().unwrap_or_default())
+        Ok(self.lists[index].clone().unwrap_or_default())
     }
 
     /// Returns the engine's context, through which the API function `function` has its effect. Returns `None` if
@@ -367,8 +367,8 @@ impl<'a, 'c> Api<'a, 'c> {
             return Ok((Value::count(heap.burnt).summary().hash % PLACES) as f64 / PLACES as f64);
         };
         let quarter = ctx.pick(4);
-        let place = ctx.sample(&Latency::Uniform { min: Ns(0), max: Ns(PLACES) }).0 % PLACES;
-        Ok((quarter * PLACES + place) as f64 / (4 * PLACES) as f64)
+        let index = ctx.sample(&Latency::Uniform { min: Ns(0), max: Ns(PLACES) }).0 % PLACES;
+        Ok((quarter * PLACES + index) as f64 / (4 * PLACES) as f64)
     }
 
     /// Each request's id contains a counter of the server's starts. Returns the counter's initial value: 0, or a random
@@ -464,7 +464,7 @@ impl<'a, 'c> Api<'a, 'c> {
 
 impl Host for Api<'_, '_> {
     fn call(&mut self, heap: &mut Heap, function: &'static str, arguments: &[Value]) -> Result<Value> {
-        let three = [0, 1, 2].map(|place| arguments.get(place).unwrap_or(&Value::Undefined));
+        let three = [0, 1, 2].map(|index| arguments.get(index).unwrap_or(&Value::Undefined));
         match function {
             "me" => self.me().map(node_name),
             "servers" | "peers" => self.list(heap, function),

@@ -50,18 +50,18 @@ impl Entries {
         heap.burn(hashes.len() / 16)?;
 
         let mut fresh = Vec::new();
-        for (place, hash) in hashes.iter().enumerate() {
-            if hash.is_none() || earlier.get(place) != Some(hash) {
-                let entry = heap.item(array, place)?.or_undefined();
-                fresh.push((place, heap.words(&entry)?));
+        for (index, hash) in hashes.iter().enumerate() {
+            if hash.is_none() || earlier.get(index) != Some(hash) {
+                let entry = heap.item(array, index)?.or_undefined();
+                fresh.push((index, heap.words(&entry)?));
             }
         }
         Ok(Entries { hashes, fresh })
     }
 }
 
-fn describe_applied_entry(server: NodeId, place: usize, entry: &str) -> String {
-    format!("{server} has applied {} as entry {}", shorten(entry, MAX_QUOTED_CHARS), place + 1)
+fn describe_applied_entry(server: NodeId, index: usize, entry: &str) -> String {
+    format!("{server} has applied {} as entry {}", shorten(entry, MAX_QUOTED_CHARS), index + 1)
 }
 
 /// Returns a violation's message if a server's list of applied entries has become shorter.
@@ -106,10 +106,10 @@ impl Own {
         server: &Server,
         disk: &Disk,
     ) -> std::result::Result<Vec<Milestone>, String> {
-        let milestone = |(place, entry): (usize, String)| Milestone {
+        let milestone = |(index, entry): (usize, String)| Milestone {
             property: SAME_ENTRIES,
-            about: place as u64,
-            text: describe_applied_entry(server.me, place, &entry),
+            about: index as u64,
+            text: describe_applied_entry(server.me, index, &entry),
             is: Value::text(entry).summary().hash,
         };
         Ok(self.applied(server, disk, &[])?.fresh.into_iter().map(milestone).collect())
@@ -150,19 +150,19 @@ impl SameEntries {
             Err(sentence) => return Some((sentence, None)),
         };
 
-        for (place, entry) in fresh {
-            let Some((first, since)) = self.first.get(place) else {
+        for (index, entry) in fresh {
+            let Some((first, since)) = self.first.get(index) else {
                 self.first.push((entry.into(), seen.event));
                 continue;
             };
             if *first != entry {
                 let shown = shorten(&entry, MAX_QUOTED_CHARS);
-                let sentence = if place < earlier.len() {
-                    format!("{}, but changes it to {shown}.", describe_applied_entry(server.me, place, first))
+                let sentence = if index < earlier.len() {
+                    format!("{}, but changes it to {shown}.", describe_applied_entry(server.me, index, first))
                 } else {
                     format!(
                         "{}, but {} applies {shown} there.",
-                        describe_applied_entry(since.node, place, first),
+                        describe_applied_entry(since.node, index, first),
                         server.me
                     )
                 };

@@ -197,7 +197,7 @@ impl Settings {
                 "quiet" => self.hunted.falls_quiet = value.is_truthy(),
                 "promises" => {
                     let promise = |name: &String| {
-                        index_of_name("promise", name, &PROMISES).map(|place| PROMISES[place])
+                        index_of_name("promise", name, &PROMISES).map(|index| PROMISES[index])
                     };
                     self.promises = texts(heap, &value, key)?.iter().map(promise).collect::<Result<_>>()?;
                 }

@@ -62,11 +62,11 @@ impl Server {
         self.declared.iter().filter(move |declared| declared.purpose == purpose)
     }
 
-    /// The place of a declared function in `values`.
+    /// The index of a declared function in `values`.
     pub(crate) fn slot(&self, purpose: Purpose, name: &str) -> Option<usize> {
-        let place =
+        let index =
             self.declared.iter().position(|declared| declared.purpose == purpose && declared.name == name)?;
-        Some(self.values.len() - self.declared.len() + place)
+        Some(self.values.len() - self.declared.len() + index)
     }
 }
 

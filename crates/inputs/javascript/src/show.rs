@@ -253,13 +253,13 @@ fn picture_of(
 fn log_picture(heap: &mut Heap, name: &'static str, log: &Value, committed: usize) -> Result<Picture> {
     let (mut items, &Value::Live(log)) = (Vec::new(), log) else { return Ok(Picture::set(name, [])) };
     let before = heap.places(log).saturating_sub(MAX_ITEMS);
-    for place in before..heap.places(log) {
-        let entry = heap.item(log, place)?;
+    for position in before..heap.places(log) {
+        let entry = heap.item(log, position)?;
         items.push(LogItem {
-            index: place as u64 + 1,
+            index: position as u64 + 1,
             epoch: epoch(heap, &entry),
             text: format_briefly(heap, &entry, MAX_ITEM_CHARS)?,
-            committed: place < committed,
+            committed: position < committed,
         });
     }
     Ok(Picture::new(name, Form::Log { items, before: before as u64 }))

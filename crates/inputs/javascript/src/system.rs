@@ -67,8 +67,8 @@ impl Script {
         let Machine { heap, globals, .. } = machine;
         let running = || servers.iter().filter_map(|loaded| Some((loaded.server?, loaded.base)));
 
-        for (place, (value, global)) in globals.iter_mut().zip(self.program.globals()).enumerate() {
-            let theirs = running().map(|(server, base)| (&server.values[place], base));
+        for (index, (value, global)) in globals.iter_mut().zip(self.program.globals()).enumerate() {
+            let theirs = running().map(|(server, base)| (&server.values[index], base));
             if global.is_assigned || heap.is_disk(value) || !heap.unify(value, theirs)? {
                 *value = Value::Hole;
             }
@@ -104,9 +104,9 @@ impl Script {
 
         let Machine { heap, globals, .. } = machine;
         let base = heap.load(self.sample.graph(&self.sample_disk));
-        for (place, (value, first)) in globals.iter_mut().zip(&*self.sample.values).enumerate() {
+        for (index, (value, first)) in globals.iter_mut().zip(&*self.sample.values).enumerate() {
             if matches!(value, Value::Live(_)) && !heap.unify(value, [(first, base)].into_iter())? {
-                let global = self.program.globals().nth(place);
+                let global = self.program.globals().nth(index);
                 let name =
                     global.map_or("a variable outside it".to_owned(), |global| format!("`{}`", global.name));
                 return refuse(format!(

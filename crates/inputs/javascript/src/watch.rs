@@ -300,15 +300,15 @@ impl Judge {
         self.calls.iter().rposition(|call| (call.client, call.serial) == (client, serial))
     }
 
-    /// Runs the judge on `self.calls[place]`. Returns its complaint, if it has one.
-    fn verdict(&self, own: &Own, place: usize) -> Option<String> {
+    /// Runs the judge on `self.calls[index]`. Returns its complaint, if it has one.
+    fn verdict(&self, own: &Own, index: usize) -> Option<String> {
         let slot = own.rules().sample.slot(Purpose::Judge, self.name)?;
         let servers: Vec<Snapshot> = self.servers.values().cloned().collect();
         let verdict = own.rules().observe_system((&own.world, "judge"), slot, &servers, |machine, _| {
             let size = self.calls.len().div_ceil(CALLS_PER_STEP);
             machine.heap.allow_steps(size.saturating_mul(size).min(MAX_JUDGE_STEPS));
             let calls = machine.heap.make(Kind::Array, self.calls.iter().map(|call| call.value.clone()))?;
-            let call = machine.heap.item(calls, place)?;
+            let call = machine.heap.item(calls, index)?;
             match own.rules().call_property(machine, slot, &[call, Value::Live(calls)])? {
                 Value::Text(text) => Ok(Some(shorten(&text, 400))),
                 other if !other.is_truthy() => Ok(None),
@@ -342,10 +342,10 @@ impl Monitor<Own> for Judge {
         }
         if let Some(State::Client(client)) = seen.state
             && let Some(ending) = &client.ended
-            && let Some(place) =
-                self.position(seen.event.node, ending.serial).filter(|&place| self.calls[place].is_open)
-            && self.calls[place].describe(Some((ending, seen.at))).is_ok()
-            && let Some(text) = self.verdict(seen.protocol, place)
+            && let Some(index) =
+                self.position(seen.event.node, ending.serial).filter(|&index| self.calls[index].is_open)
+            && self.calls[index].describe(Some((ending, seen.at))).is_ok()
+            && let Some(text) = self.verdict(seen.protocol, index)
         {
             self.is_reported = true;
             report.violated(text, []);

@@ -87,8 +87,8 @@ pub(crate) fn find(store: &Path, run: &Path) -> Result<PathBuf, String> {
         return Ok(run.parent().filter(|_| run.is_file()).unwrap_or(run).to_owned());
     };
     let runs = runs(store);
-    let place = usize::try_from(index).ok().or(runs.len().checked_add_signed(index));
-    match place.and_then(|place| runs.get(place)) {
+    let position = usize::try_from(index).ok().or(runs.len().checked_add_signed(index));
+    match position.and_then(|position| runs.get(position)) {
         Some((time, workload)) => Ok(store.join(workload).join(time)),
         None if runs.is_empty() => Err(format!("{} has no runs. Run a test first", store.display())),
         None => Err(format!("{} has no run {index}: its last is {}", store.display(), runs.len() - 1)),

@@ -36,13 +36,13 @@ impl Sketch {
 
     /// Writes results such as `OK` and `Nil` in small letters, unless they are stored values.
     pub(crate) fn normalize_results(&mut self) {
-        for place in 0..self.items.len() {
-            let Item::Call { request, result, .. } = &self.items[place].1 else { continue };
+        for index in 0..self.items.len() {
+            let Item::Call { request, result, .. } = &self.items[index].1 else { continue };
             let small = result.to_lowercase();
             if small != *result
                 && matches!(small.as_str(), "ok" | "nil" | "failed")
                 && !self.may_return(&Request::of_words(&as_scripted(request)), result)
-                && let Item::Call { result, .. } = &mut self.items[place].1
+                && let Item::Call { result, .. } = &mut self.items[index].1
             {
                 *result = small;
             }

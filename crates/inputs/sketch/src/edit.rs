@@ -218,8 +218,8 @@ fn erase(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, Strin
     }
     sketch.items.retain(|(_, item)| !is_event(item));
     if sketch.items.len() == before {
-        let place = sketch.items.iter().rposition(|(_, item)| is_around(item));
-        sketch.items.remove(place.ok_or("nothing is there to erase")?);
+        let index = sketch.items.iter().rposition(|(_, item)| is_around(item));
+        sketch.items.remove(index.ok_or("nothing is there to erase")?);
     }
     Ok(Vec::new())
 }
@@ -245,7 +245,7 @@ fn change(text: &str, apply: impl FnOnce(&mut Sketch) -> Result<(), String>) -> 
     }
     let sketch = Sketch::read(&text_after).map_err(|bad| bad.text)?;
     let changed = after.items.iter().position(|item| !before.items.contains(item));
-    Ok(EditedText { text: text_after, line: changed.and_then(|place| Some(sketch.items.get(place)?.0)) })
+    Ok(EditedText { text: text_after, line: changed.and_then(|index| Some(sketch.items.get(index)?.0)) })
 }
 
 fn rewrite(text: &str, before: &Sketch, after: &Sketch, is_whole: bool) -> String {

@@ -213,13 +213,13 @@ impl Sketch {
         Ok(())
     }
 
-    /// Inserts an annotation at index `place` of `annotations`. An annotation does not affect the default times of the
+    /// Inserts an annotation at index `index` of `annotations`. An annotation does not affect the default times of the
     /// lines after it.
-    pub(crate) fn annotate(&mut self, place: usize, annotation: Annotation) -> Result<(), String> {
+    pub(crate) fn annotate(&mut self, index: usize, annotation: Annotation) -> Result<(), String> {
         if self.annotations.len() == MAX_ANNOTATIONS {
             return Err(format!("a sketch has at most {MAX_ANNOTATIONS} frames, spans and clocks"));
         }
-        self.annotations.insert(place, annotation);
+        self.annotations.insert(index, annotation);
         Ok(())
     }
 

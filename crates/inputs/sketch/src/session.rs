@@ -69,9 +69,9 @@ impl Playback {
             let lane = &mut lanes[at.lane];
             lane.events.push((at, describe(&sketch, event)));
             lane.calls.extend(event.calls);
-            for &place in &event.sends {
-                lane.messages.push(place);
-                ids.insert(place, MsgId::new(at.node(), lane.messages.len() as u32));
+            for &index in &event.sends {
+                lane.messages.push(index);
+                ids.insert(index, MsgId::new(at.node(), lane.messages.len() as u32));
             }
         }
         let mut order: Vec<Point> = timeline.events.keys().copied().collect();
@@ -91,11 +91,11 @@ impl Playback {
         if let Some(is_up) = event.is_up {
             return self.builder.set_up(node, event.instant(at.time), is_up);
         }
-        let incoming: Vec<MsgId> = event.receives.iter().map(|place| self.ids[place]).collect();
+        let incoming: Vec<MsgId> = event.receives.iter().map(|index| self.ids[index]).collect();
         self.builder.step(node, event.instant(at.time), &incoming);
-        for place in &event.sends {
-            let Item::Message { to, .. } = self.sketch.items[*place].1 else { continue };
-            let kind = self.timeline.losses.get(place).copied().unwrap_or(FateKind::InFlight);
+        for index in &event.sends {
+            let Item::Message { to, .. } = self.sketch.items[*index].1 else { continue };
+            let kind = self.timeline.losses.get(index).copied().unwrap_or(FateKind::InFlight);
             let arrival =
                 self.timeline.events.get(&to).map_or((to.time.ns(), 0), |event| event.instant(to.time));
             let after =
@@ -135,7 +135,7 @@ impl Playback {
 
 /// An event in a few words: `p2: receives vote from Q, sends ok to R`.
 fn describe(sketch: &Sketch, event: &Event) -> String {
-    let part = |(place, is_begin): (&usize, bool)| match &sketch.items[*place].1 {
+    let part = |(index, is_begin): (&usize, bool)| match &sketch.items[*index].1 {
         Item::Message { from, to, label, .. } => {
             let what = if label.is_empty() { "a message" } else { label };
             match is_begin {
@@ -147,8 +147,8 @@ fn describe(sketch: &Sketch, event: &Event) -> String {
         Item::Call { request, result, .. } => format!("{request} returns {result}"),
         _ => String::new(),
     };
-    let ends = event.receives.iter().chain(&event.returns).map(|place| (place, false));
-    let begins = event.calls.iter().chain(&event.sends).map(|place| (place, true));
+    let ends = event.receives.iter().chain(&event.returns).map(|index| (index, false));
+    let begins = event.calls.iter().chain(&event.sends).map(|index| (index, true));
     let parts = ends.chain(begins).map(part).collect::<Vec<_>>().join(", ");
     match (event.is_up, event.label.as_str(), parts.as_str()) {
         (Some(true), ..) => "recovers".to_owned(),
@@ -197,9 +197,9 @@ fn cut_line(sketch: &Sketch, timeline: &Timeline, lanes: &[Lane], points: &[Poin
         Ns((at.time.ns().0 + next.unwrap_or(Time(u32::MAX)).min(at.time.next()).ns().0) / 2)
     };
     let holds = |at: &Point| at.time <= points[at.lane].time;
-    let flaw = sketch.items.iter().enumerate().find_map(|(place, (_, item))| match item {
+    let flaw = sketch.items.iter().enumerate().find_map(|(index, (_, item))| match item {
         Item::Message { from, to, .. }
-            if holds(to) && !holds(from) && !timeline.losses.contains_key(&place) =>
+            if holds(to) && !holds(from) && !timeline.losses.contains_key(&index) =>
         {
             Some(format!(
                 "{} receives a message inside the cut, at time {}, but {} sends it outside, at time {}",
@@ -292,8 +292,8 @@ impl Session for Playback {
     }
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
-        let place = *self.lane(id.node)?.messages.get(id.seq.checked_sub(1)? as usize)?;
-        let Item::Message { from, to, label, .. } = &self.sketch.items[place].1 else { return None };
+        let index = *self.lane(id.node)?.messages.get(id.seq.checked_sub(1)? as usize)?;
+        let Item::Message { from, to, label, .. } = &self.sketch.items[index].1 else { return None };
         let what = if label.is_empty() { "a message" } else { label };
         let sentence =
             format!("{} sends {what} to {}", self.sketch.nodes[from.lane], self.sketch.nodes[to.lane]);

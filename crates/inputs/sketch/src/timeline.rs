@@ -54,8 +54,8 @@ impl Timeline {
         for (at, line, is_up) in changes {
             timeline.change(&sketch.nodes[at.lane], at, is_up).map_err(|text| Remark { line, text })?;
         }
-        for (place, &(line, _)) in sketch.items.iter().enumerate() {
-            timeline.add(sketch, place).map_err(|text| Remark { line, text })?;
+        for (index, &(line, _)) in sketch.items.iter().enumerate() {
+            timeline.add(sketch, index).map_err(|text| Remark { line, text })?;
         }
         Ok(timeline)
     }
@@ -99,15 +99,15 @@ impl Timeline {
         Ok(self.events.entry(at).or_default())
     }
 
-    fn add(&mut self, sketch: &Sketch, place: usize) -> Result<(), String> {
-        match &sketch.items[place].1 {
-            &Item::Message { from, to, is_lost, .. } => self.message(sketch, place, (from, to), is_lost)?,
+    fn add(&mut self, sketch: &Sketch, index: usize) -> Result<(), String> {
+        match &sketch.items[index].1 {
+            &Item::Message { from, to, is_lost, .. } => self.message(sketch, index, (from, to), is_lost)?,
             Item::Event(at, label) => {
                 let known = &mut self.step(sketch, *at)?.label;
                 known.extend([if known.is_empty() || label.is_empty() { "" } else { ", " }, label]);
             }
             Item::Note(at, _) if !self.events.contains_key(at) => _ = self.step(sketch, *at)?,
-            &Item::Call { at, end, .. } => self.call(sketch, place, at, end)?,
+            &Item::Call { at, end, .. } => self.call(sketch, index, at, end)?,
             Item::Cut(points, _) => {
                 let count = |lane| points.iter().filter(|point| point.lane == lane).count();
                 if let Some(lane) = (0..sketch.nodes.len()).find(|&lane| count(lane) != 1) {
@@ -128,7 +128,7 @@ impl Timeline {
     fn message(
         &mut self,
         sketch: &Sketch,
-        place: usize,
+        index: usize,
         (from, to): (Point, Point),
         is_lost: bool,
     ) -> Result<(), String> {
@@ -141,7 +141,7 @@ impl Timeline {
                 from.time.next()
             ));
         }
-        self.step(sketch, from)?.sends.push(place);
+        self.step(sketch, from)?.sends.push(index);
         let stops_it = |(_, item): &(usize, Item)| {
             let Item::Partition { sides, from: begin, end } = item else { return false };
             let side = |point: Point| sides.iter().position(|side| side.contains(&point.lane));
@@ -154,13 +154,13 @@ impl Timeline {
             () if is_lost => FateKind::Dropped,
             () if sketch.items.iter().any(stops_it) => FateKind::Cut,
             () if !self.is_up(to) => FateKind::ToCrashed,
-            () => return self.step(sketch, to).map(|event| event.receives.push(place)),
+            () => return self.step(sketch, to).map(|event| event.receives.push(index)),
         };
-        self.losses.insert(place, loss);
+        self.losses.insert(index, loss);
         Ok(())
     }
 
-    fn call(&mut self, sketch: &Sketch, place: usize, at: Point, end: Option<Time>) -> Result<(), String> {
+    fn call(&mut self, sketch: &Sketch, index: usize, at: Point, end: Option<Time>) -> Result<(), String> {
         if let Some(end) = end.filter(|&end| end <= at.time) {
             return Err(format!(
                 "this operation would return at time {end}, but it is called at {}",
@@ -177,9 +177,9 @@ impl Timeline {
             ));
         }
         self.busy[at.lane].push((at.time, end));
-        self.step(sketch, at)?.calls = Some(place);
+        self.step(sketch, at)?.calls = Some(index);
         if let Some(time) = end {
-            self.step(sketch, Point { time, ..at })?.returns = Some(place);
+            self.step(sketch, Point { time, ..at })?.returns = Some(index);
         }
         Ok(())
     }

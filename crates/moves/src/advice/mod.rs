@@ -134,17 +134,17 @@ fn mend<'a>(
             Err(stuck) => stuck,
         };
 
-        let place = stuck.number.checked_sub(1)?;
-        let typed = own[place].1;
+        let index = stuck.number.checked_sub(1)?;
+        let typed = own[index].1;
         let mut nearest = Vec::new();
-        if own[place].0 == typed.1 {
-            let before = compile::play_beginning(entry, &scenario, &words[..place]).ok();
+        if own[index].0 == typed.1 {
+            let before = compile::play_beginning(entry, &scenario, &words[..index]).ok();
             nearest.extend(before.iter().flat_map(|player| nearest::lines(player, typed.1, &trials)));
             checked.errors.push(error(text, typed, stuck.why, nearest.iter().cloned()));
         }
         let replacement = nearest.first().into_iter().flat_map(|line| statements(line));
         own.splice(
-            place..=place,
+            index..=index,
             replacement.map(|(_, words)| (words.to_owned(), typed)).collect::<Vec<_>>(),
         );
     }

@@ -235,11 +235,11 @@ fn intents(player: &Player<'_>, sentence: &Sentence) -> Vec<Intent> {
     let is_about_messages =
         found.iter().any(|(_, it)| matches!(it, Intent::Fate(_) | Intent::Reach | Intent::Arrival));
     let verb =
-        sentence.find(&verbs).map(|place| if is_about_messages && place > 0 { usize::MAX } else { place });
+        sentence.find(&verbs).map(|index| if is_about_messages && index > 0 { usize::MAX } else { index });
     let call = verb.or((is_clients || has_value).then_some(usize::MAX)).filter(|_| !sentence.is_negated());
     // A sentence that begins with a call and its values is about no earlier move.
     let is_call_first = verb == Some(0) && sentence.words().any(|it| it.contains(char::is_numeric));
-    found.splice(..0, call.map(|place| ((!is_call_first, Some(place)), Intent::Call)));
+    found.splice(..0, call.map(|index| ((!is_call_first, Some(index)), Intent::Call)));
 
     found.sort_by_key(|(rank, _)| *rank);
     found.into_iter().map(|(_, intent)| intent).collect()

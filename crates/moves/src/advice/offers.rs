@@ -169,7 +169,7 @@ fn moves(player: &Player<'_>, typed: &str) -> Vec<String> {
     kinds.extend(more_ops.chain(language.op(&typed_call).ok().map(|_| typed_call)).map(at));
 
     let longest = kinds.iter().map(Vec::len).max().unwrap_or(0);
-    (0..longest).flat_map(|place| kinds.iter().filter_map(move |kind| kind.get(place).cloned())).collect()
+    (0..longest).flat_map(|index| kinds.iter().filter_map(move |kind| kind.get(index).cloned())).collect()
 }
 
 /// The clauses that the player's last move could have.

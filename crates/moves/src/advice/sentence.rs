@@ -46,9 +46,9 @@ impl Sentence {
             words.iter().map(|it| it.trim_matches(['.', ':', '!', '"', '“', '”', '*', '`'])).collect();
 
         let mut tokens: Vec<Token> = Vec::new();
-        let mut place = 0;
-        while place < words.len() {
-            let lower = |count: usize| Some(words.get(place..place + count)?.join(" ").to_ascii_lowercase());
+        let mut index = 0;
+        while index < words.len() {
+            let lower = |count: usize| Some(words.get(index..index + count)?.join(" ").to_ascii_lowercase());
             let time = [2, 1]
                 .into_iter()
                 .find_map(|count| Some((Token::Time(duration(&lower(count)?).ok()?), count)));
@@ -56,18 +56,18 @@ impl Sentence {
                 [3, 2, 1].into_iter().find_map(|count| {
                     let text = lower(count)?.replace('?', "");
                     let owner = text.strip_suffix("'s");
-                    let is_article = text == "a" && words[place] == "a"
-                        || text.ends_with(" a") && words[place + count - 1] == "a";
+                    let is_article = text == "a" && words[index] == "a"
+                        || text.ends_with(" a") && words[index + count - 1] == "a";
                     let is_role =
-                        !BECOMINGS.iter().any(|it| words[..place].iter().rev().take(2).any(|own| own == it));
+                        !BECOMINGS.iter().any(|it| words[..index].iter().rev().take(2).any(|own| own == it));
                     let text = owner.unwrap_or(&text);
                     let nodes = by_name(player, text)
                         .or_else(|| by_pronoun(player, text))
                         .or_else(|| by_role(player, text).filter(|_| is_role));
                     let is_subject =
-                        place == 0 && words.get(count).is_some_and(|it| it.ends_with(['s', 'd']));
+                        index == 0 && words.get(count).is_some_and(|it| it.ends_with(['s', 'd']));
                     let is_lower_case =
-                        !line.contains(char::is_uppercase) && (is_subject || place + count == words.len());
+                        !line.contains(char::is_uppercase) && (is_subject || index + count == words.len());
                     Some((
                         Token::Nodes(nodes.filter(|_| !is_article || is_lower_case)?, owner.is_some()),
                         count,
@@ -75,12 +75,12 @@ impl Sentence {
                 })
             };
             let (token, count) =
-                time.or_else(nodes).unwrap_or((Token::Word(corrected(words[place], vocabulary)), 1));
-            place += count;
+                time.or_else(nodes).unwrap_or((Token::Word(corrected(words[index], vocabulary)), 1));
+            index += count;
 
             let has_and =
                 matches!(&tokens[..], [.., Token::Nodes(_, false), Token::Word(word)] if word == "and");
-            let is_listed = matches!(token, Token::Nodes(..)) && has_and && !is_verb(words.get(place));
+            let is_listed = matches!(token, Token::Nodes(..)) && has_and && !is_verb(words.get(index));
             tokens.truncate(tokens.len() - usize::from(is_listed));
             match (tokens.last_mut(), token) {
                 (Some(Token::Nodes(list, owns @ false)), Token::Nodes(more, own)) => {
@@ -140,7 +140,7 @@ impl Sentence {
             .filter_map(|token| if let Token::Word(word) = token { Some(word.as_str()) } else { None })
     }
 
-    /// The place of the first token that is a form of one of these words, which spaces separate.
+    /// The index of the first token that is a form of one of these words, which spaces separate.
     pub fn find(&self, words: &str) -> Option<usize> {
         self.tokens
             .iter()
@@ -150,14 +150,14 @@ impl Sentence {
     /// The wait in `after 1 s, D reboots` or `D reboots 1 s later`, and the rest of the sentence.
     pub fn split_wait(&self) -> Option<(Ns, Sentence)> {
         let is = |token: &Token, words| matches!(token, Token::Word(it) if is_one_of(&it.to_ascii_lowercase(), words));
-        let (place, time) = self.tokens.windows(2).enumerate().find_map(|(place, pair)| match pair {
-            [word, Token::Time(time)] if is(word, "after") => Some((place, *time)),
-            [Token::Time(time), word] if is(word, "later") => Some((place, *time)),
+        let (index, time) = self.tokens.windows(2).enumerate().find_map(|(index, pair)| match pair {
+            [word, Token::Time(time)] if is(word, "after") => Some((index, *time)),
+            [Token::Time(time), word] if is(word, "later") => Some((index, *time)),
             _ => None,
         })?;
-        let tokens = [&self.tokens[..place], &self.tokens[place + 2..]].concat();
+        let tokens = [&self.tokens[..index], &self.tokens[index + 2..]].concat();
         // In "A crashes and restarts 2 s later", the wait belongs to the second part.
-        let is_of_whole = !self.tokens[..place].iter().any(|it| is(it, "and then but"));
+        let is_of_whole = !self.tokens[..index].iter().any(|it| is(it, "and then but"));
         (!tokens.is_empty() && is_of_whole).then_some((time, Sentence { tokens }))
     }
 
@@ -181,14 +181,14 @@ fn is_late(token: &Token) -> bool {
 /// Replaces `everyone but A` by the other servers.
 fn without_exceptions(player: &Player<'_>, mut tokens: Vec<Token>) -> Vec<Token> {
     let servers: Vec<NodeId> = player.language().servers().collect();
-    let found = tokens.windows(3).enumerate().find_map(|(place, three)| {
+    let found = tokens.windows(3).enumerate().find_map(|(index, three)| {
         let [all, Token::Word(but), Token::Nodes(left_out, false)] = three else { return None };
         let is_all = [Token::Word("all".to_owned()), Token::Nodes(servers.clone(), false)].contains(all);
         let rest: Vec<NodeId> = servers.iter().copied().filter(|it| !left_out.contains(it)).collect();
-        (is_all && ["but", "except"].contains(&but.as_str()) && !rest.is_empty()).then_some((place, rest))
+        (is_all && ["but", "except"].contains(&but.as_str()) && !rest.is_empty()).then_some((index, rest))
     });
-    if let Some((place, rest)) = found {
-        tokens.splice(place..place + 3, [Token::Nodes(rest, false)]);
+    if let Some((index, rest)) = found {
+        tokens.splice(index..index + 3, [Token::Nodes(rest, false)]);
     }
     tokens
 }

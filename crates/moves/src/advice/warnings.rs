@@ -176,14 +176,14 @@ fn of_reach(player: &Player<'_>, made: &Made) -> Option<String> {
 /// Warns of each exception without which all messages would fare the same.
 fn of_exceptions(player: &Player<'_>, made: &Made) -> Vec<String> {
     let session = player.session();
-    let is_idle = |&place: &usize| {
+    let is_idle = |&index: &usize| {
         let mut without = made.own.clone();
-        let (which, _) = without.exceptions.remove(place);
+        let (which, _) = without.exceptions.remove(index);
         let treatment = |one, id| made.treatment(one, session, id, which.is_meanwhile);
         made.selected(session, &which).all(|id| treatment(&made.own, id) == treatment(&without, id))
     };
-    let words = |place: usize| {
-        let (which, treatment) = &made.own.exceptions[place];
+    let words = |index: usize| {
+        let (which, treatment) = &made.own.exceptions[index];
         format!(
             "{} changes nothing",
             quoted(&player.language().treated(which, treatment, made.own.deed.node()))

@@ -16,7 +16,7 @@ impl Player<'_> {
     /// Returns the move that is still to be made, or `None` if the line has gone into another move.
     pub(super) fn amend(&mut self, one: Move) -> Result<Option<Move>, Stuck> {
         let stuck = Stuck::at(one.number);
-        let (place, changed) = match one.deed.clone() {
+        let (index, changed) = match one.deed.clone() {
             Deed::Boot | Deed::Reach(_) | Deed::About(..) if one.lasts.is_some() => {
                 return Err(stuck(NO_DURATION.to_owned()));
             }
@@ -25,13 +25,13 @@ impl Player<'_> {
                 (0, with_clauses_of(&one, Move { number: one.number, ..self.made[0].own.clone() }))
             }
             Deed::Reach(reach) => {
-                let place = self.made.iter().rposition(|it| !it.messages.is_empty()).unwrap_or(0);
-                (place, with_clauses_of(&one, Move { reach: Some(reach), ..self.made[place].own.clone() }))
+                let index = self.made.iter().rposition(|it| !it.messages.is_empty()).unwrap_or(0);
+                (index, with_clauses_of(&one, Move { reach: Some(reach), ..self.made[index].own.clone() }))
             }
             Deed::Fault(Action::Amnesia { node })
-                if let Some(place) = self.last_crash(node).filter(|_| one.lasts.is_none()) =>
+                if let Some(index) = self.last_crash(node).filter(|_| one.lasts.is_none()) =>
             {
-                (place, Move { deed: one.deed.clone(), ..self.made[place].own.clone() })
+                (index, Move { deed: one.deed.clone(), ..self.made[index].own.clone() })
             }
             Deed::About(mut which, treatment, tense) => {
                 let actor = self.made.iter().rev().find_map(|it| it.own.deed.node());
@@ -58,31 +58,31 @@ impl Player<'_> {
                     return Err(stuck(NO_START.to_owned()));
                 }
 
-                let Some((place, own)) = self.sender_of(&which, tense) else {
+                let Some((index, own)) = self.sender_of(&which, tense) else {
                     if tense == Tense::Past {
                         return Err(stuck(self.why_unsent(&which)));
                     }
                     self.expected.push(Move { deed: Deed::About(which, treatment, tense), ..one });
                     return Ok(None);
                 };
-                let mut changed = self.made[place].own.clone();
+                let mut changed = self.made[index].own.clone();
                 changed.exceptions.push((own, treatment));
-                self.change(place, with_clauses_of(&one, changed)).map_err(stuck)?;
+                self.change(index, with_clauses_of(&one, changed)).map_err(stuck)?;
                 self.doubt = (tense == Tense::Present && which.nth.is_none()).then_some((one.number, which));
                 self.undoubted = self.made.len();
                 return Ok(None);
             }
             _ => return Ok(Some(one)),
         };
-        self.change(place, changed).map_err(stuck)?;
+        self.change(index, changed).map_err(stuck)?;
         Ok(None)
     }
 
     /// Replaces an earlier move, and plays the moves again from there.
-    fn change(&mut self, place: usize, changed: Move) -> Result<(), String> {
+    fn change(&mut self, index: usize, changed: Move) -> Result<(), String> {
         let mut moves = self.moves();
-        moves[place] = changed;
-        let mut trial = self.with_moves(&moves, place).map_err(|stuck| stuck.why)?;
+        moves[index] = changed;
+        let mut trial = self.with_moves(&moves, index).map_err(|stuck| stuck.why)?;
         trial.finish().map_err(|stuck| stuck.why)?;
         // Leave the last move open, because the next one may start within it.
         *self = trial.reopened().map_err(|stuck| stuck.why)?;
@@ -92,10 +92,10 @@ impl Player<'_> {
     /// The move by which a node is down. Nothing reads its disk meanwhile, so it may as well have lost it then.
     fn last_crash(&self, node: NodeId) -> Option<usize> {
         self.session().node(node, self.now).filter(|it| it.condition == Condition::Down)?;
-        let place = self.made.iter().rposition(|it| {
+        let index = self.made.iter().rposition(|it| {
             matches!(it.own.deed, Deed::Fault(Action::Crash { node: own } | Action::Amnesia { node: own }) if own == node)
         })?;
-        Some(place).filter(|&place| self.made[place].own.deed == Deed::Fault(Action::Crash { node }))
+        Some(index).filter(|&index| self.made[index].own.deed == Deed::Fault(Action::Crash { node }))
     }
 
     fn has_late(&self, which: &Messages) -> bool {
@@ -111,10 +111,10 @@ impl Player<'_> {
             _ => 0,
         };
         let mut moves = self.made.iter().enumerate().skip(first).rev();
-        moves.find_map(|(place, made)| {
+        moves.find_map(|(index, made)| {
             let own = made.messages.iter().map(|&id| (id, false));
             let mut all = own.chain(made.meanwhile.iter().map(|&id| (id, true)));
-            Some((place, all.find_map(|(id, is_meanwhile)| self.within(made, which, id, is_meanwhile))?))
+            Some((index, all.find_map(|(id, is_meanwhile)| self.within(made, which, id, is_meanwhile))?))
         })
     }
 
@@ -134,23 +134,23 @@ impl Player<'_> {
             Some(()).filter(|()| which.includes(session, id, &all))?;
             own.from = Some(id.node);
             own.to = receiver(session, id).into_iter().collect();
-            own.nth = Some(own.place_of(session, id, made.among(&own)));
+            own.nth = Some(own.index_of(session, id, made.among(&own)));
         }
         Some(own).filter(|own| own.describes(session, id))
     }
 
     /// If an earlier line waits for this message, makes that line a clause of the move that has sent it.
     pub(super) fn take_expected(&mut self, owner: usize, id: MsgId, is_meanwhile: bool) {
-        let found = self.expected.iter().enumerate().find_map(|(place, line)| {
+        let found = self.expected.iter().enumerate().find_map(|(index, line)| {
             let Deed::About(which, treatment, tense) = &line.deed else { return None };
             let own = match (tense, which.nth) {
                 (Tense::Next, Some(1)) => Messages { is_meanwhile, ..which.clone() },
                 _ => self.within(&self.made[owner], which, id, is_meanwhile)?,
             };
-            own.describes(self.session(), id).then(|| (place, (own, treatment.clone())))
+            own.describes(self.session(), id).then(|| (index, (own, treatment.clone())))
         });
-        if let Some((place, exception)) = found {
-            self.expected.remove(place);
+        if let Some((index, exception)) = found {
+            self.expected.remove(index);
             self.made[owner].own.exceptions.push(exception);
             self.write_record(owner);
         }

@@ -161,7 +161,7 @@ impl Player<'_> {
     fn cause_of(&self, event: &EventRecord) -> Option<Flight> {
         let at = event.key.instant();
         let is_within = |it: &Made| it.start == at || it.start.0 < at.0 && at.0 <= it.until;
-        let owner = self.made[self.open..].iter().rposition(is_within).map(|place| self.open + place);
+        let owner = self.made[self.open..].iter().rposition(is_within).map(|index| self.open + index);
         let direct = owner.map(|owner| Flight { owner, round: self.made[owner].round });
 
         match event.cause {

@@ -138,9 +138,9 @@ impl<'a> Player<'a> {
     ) -> Result<Player<'a>, Stuck> {
         let mut played = records(&scenario);
         // An unchanged move that overlaps a later one is played again too. So is the boot, whose end no record may have.
-        let is_apart = |&place: &usize| {
-            moves.get(place).is_none_or(|it| it.start == Start::Afterwards)
-                && played.get(place).is_none_or(|it| it.at > played[place - 1].end)
+        let is_apart = |&index: &usize| {
+            moves.get(index).is_none_or(|it| it.start == Start::Afterwards)
+                && played.get(index).is_none_or(|it| it.at > played[index - 1].end)
         };
         let kept = (2..=unchanged.min(played.len())).rfind(is_apart).unwrap_or(0);
         let undone: Vec<EntryId> = played.drain(kept..).flat_map(|it| it.entries).collect();
@@ -280,11 +280,11 @@ impl<'a> Player<'a> {
             self.adopt(&action);
             self.add(if delay == Ns::ZERO { start } else { (later(start.0, delay)?, 0) }, action)?;
         }
-        let place = self.made.len() - 1;
-        self.made[place].record.entries.extend(on_the_way);
+        let index = self.made.len() - 1;
+        self.made[index].record.entries.extend(on_the_way);
         self.let_move_go_first(start, due)?;
         self.advance(Key::after(start))?;
-        self.write_record(place);
+        self.write_record(index);
         Ok(())
     }
 
@@ -294,16 +294,16 @@ impl<'a> Player<'a> {
         let stuck = Stuck::at(last.own.number);
         self.settle(MAX_ROUNDS).map_err(stuck)?;
 
-        for place in self.open..self.made.len() {
-            self.made[place].record.end = self.now.at.max(self.made[place].record.at);
-            self.check_clauses(&self.made[place]).map_err(Stuck::at(self.made[place].own.number))?;
+        for index in self.open..self.made.len() {
+            self.made[index].record.end = self.now.at.max(self.made[index].record.at);
+            self.check_clauses(&self.made[index]).map_err(Stuck::at(self.made[index].own.number))?;
         }
         self.check_doubt()
     }
 
     /// Puts a move into words for the record.
-    fn write_record(&mut self, place: usize) {
-        let Made { own, record, start, still_cut, .. } = &self.made[place];
+    fn write_record(&mut self, index: usize) {
+        let Made { own, record, start, still_cut, .. } = &self.made[index];
         let language = self.language();
         let mut record = record.clone();
         record.line = language.record(own);
@@ -324,7 +324,7 @@ impl<'a> Player<'a> {
         let is_chosen = matches!(own.deed, Deed::Late(..)) && self.holds_all(start.0);
         let remark = still_cut.as_ref().map(|links| format!(", and {links}")).unwrap_or_default();
         record.title = if is_chosen { String::new() } else { language.title(&shown) + &remark };
-        self.made[place].record = record;
+        self.made[index].record = record;
     }
 
     /// A move's call: its client, its text in the protocol's words, and whether the client has asked others than `server`.

@@ -19,13 +19,13 @@ impl Player<'_> {
     pub fn time_to_news(&mut self) -> Result<Option<Ns>, String> {
         let moves = [self.moves(), vec![Move::of(Deed::Wait(Some(HORIZONS[0])))]].concat();
         let mut trial = self.with_moves(&moves, self.made.len()).map_err(|stuck| stuck.why)?;
-        let place = self.made.len();
-        let start = trial.made[place].record.at;
+        let index = self.made.len();
+        let start = trial.made[index].record.at;
         let now = Key::end_of(self.now.at);
 
         let mut time = None;
         for horizon in HORIZONS {
-            trial.made[place].until = later(start, horizon)?;
+            trial.made[index].until = later(start, horizon)?;
             trial.finish().map_err(|stuck| stuck.why)?;
             // The story needs the record of the moves to tell new outcomes from repeats.
             let records = trial.records();

@@ -18,8 +18,8 @@ impl Player<'_> {
         for (line, mut remark) in remarks {
             let is_above = |number: usize| number > 0 && lines.get(number).is_some_and(|&own| own < line);
             let above = self.made.iter().rposition(|it| is_above(it.own.number));
-            if let Some(place) = above {
-                remark.at = self.moment_after(place);
+            if let Some(index) = above {
+                remark.at = self.moment_after(index);
             }
             self.made[above.unwrap_or(0)].own.remarks.push(remark);
         }
@@ -31,11 +31,11 @@ impl Player<'_> {
 
     pub(super) fn remarks(&self) -> Vec<Remark> {
         let mut all = Vec::new();
-        for (place, made) in self.made.iter().enumerate() {
+        for (index, made) in self.made.iter().enumerate() {
             for mut remark in made.own.remarks.iter().cloned() {
-                remark.after = place;
+                remark.after = index;
                 if !is_opening(&remark) || !self.has_boot_line() {
-                    remark.at = self.moment_after(place);
+                    remark.at = self.moment_after(index);
                 }
                 all.push(remark);
             }
@@ -44,11 +44,11 @@ impl Player<'_> {
     }
 
     /// The end of a move, or the last moment before the next move interrupts it.
-    fn moment_after(&self, place: usize) -> Key {
-        let own = &self.made[place].record;
-        let next = self.made[place + 1..].iter().map(|it| &it.record).find(|it| it.start() > own.start());
+    fn moment_after(&self, index: usize) -> Key {
+        let own = &self.made[index].record;
+        let next = self.made[index + 1..].iter().map(|it| &it.record).find(|it| it.start() > own.start());
         match next {
-            Some(next) if place == 0 && !self.has_boot_line() || next.at <= own.end => next.just_before(),
+            Some(next) if index == 0 && !self.has_boot_line() || next.at <= own.end => next.just_before(),
             _ => Key::end_of(own.end),
         }
     }

@@ -121,12 +121,12 @@ impl Player<'_> {
 
     /// Ends an open wait at the present moment, if it would last longer.
     fn end_wait(&mut self) {
-        for place in self.open..self.made.len() {
-            let made = &mut self.made[place];
+        for index in self.open..self.made.len() {
+            let made = &mut self.made[index];
             if matches!(made.own.deed, Deed::Wait(_)) && made.until > self.now.at {
                 made.until = self.now.at;
                 made.own.deed = Deed::Wait(Some(made.until.since(made.start.0)));
-                self.write_record(place);
+                self.write_record(index);
             }
         }
     }

@@ -77,7 +77,7 @@ impl Puzzle {
             puzzle.lines.push((kind, line.to_owned()));
         }
 
-        let first = lines(text).position(is_of_puzzle).map_or(1, |place| place + 1);
+        let first = lines(text).position(is_of_puzzle).map_or(1, |index| index + 1);
         let missing = match () {
             () if puzzle.goal.is_empty() => "its goal in words, such as `goal: Get two leaders.`",
             () if puzzle.when.is_empty() => "its goal as a predicate, such as `when: safe = false`",

@@ -165,7 +165,7 @@ impl Puzzle {
     }
 
     fn line_of(&self, wanted: Line) -> Option<usize> {
-        self.lines.iter().position(|(line, _)| *line == wanted).map(|place| place + 1)
+        self.lines.iter().position(|(line, _)| *line == wanted).map(|index| index + 1)
     }
 
     /// The text in which all other lines are empty, so that an error names the line of the whole text.

@@ -199,8 +199,8 @@ impl Language<'_> {
     /// that `at` ends the call.
     fn whole_value(self, op: String, typed: &str, is_placed: bool) -> Result<String, String> {
         let words: Vec<&str> = op.split(' ').collect();
-        let is_free = |place: usize| {
-            let other = [&words[..place], &[NONSENSE], &words[place + 1..]].concat().join(" ");
+        let is_free = |index: usize| {
+            let other = [&words[..index], &[NONSENSE], &words[index + 1..]].concat().join(" ");
             (self.entry.check_op)(&other).is_ok()
         };
         let is_node = |word: &str| {
@@ -208,10 +208,10 @@ impl Language<'_> {
         };
         let is_sentence = self.takes_any_text();
 
-        let is_stray = |place: usize| {
-            let word = words[place];
+        let is_stray = |index: usize| {
+            let word = words[index];
             let is_small = SMALL_WORDS.contains(&word.to_ascii_lowercase().as_str());
-            let next = words.get(place + 1);
+            let next = words.get(index + 1);
             let is_alone = words.len() == 2;
             if is_sentence {
                 return PREPOSITIONS.contains(&format!(" {word} ").as_str())
@@ -223,13 +223,13 @@ impl Language<'_> {
                     && (next.is_some() && word != "a"
                         || !is_placed && word.len() > 1
                         || is_open_ended(self, &op) && !is_alone)
-                || is_node(word) && (!is_placed && place == 1 || is_open_ended(self, &op) && !is_alone)
+                || is_node(word) && (!is_placed && index == 1 || is_open_ended(self, &op) && !is_alone)
         };
         let is_exact =
             self.entry.info.ops.contains(&op.as_str()) || typed != without_quotes(typed) && !is_sentence;
-        let stray = (usize::from(!is_sentence)..words.len()).find(|&place| is_stray(place) && is_free(place));
+        let stray = (usize::from(!is_sentence)..words.len()).find(|&index| is_stray(index) && is_free(index));
 
-        match stray.map(|place| words[place..].join(" ")).or_else(|| self.clause_within(&op)) {
+        match stray.map(|index| words[index..].join(" ")).or_else(|| self.clause_within(&op)) {
             Some(rest) if !is_exact => Err(format!(
                 "{} would become a part of the call's key or value. If it is one, put it in double quotes",
                 quoted(&rest)
@@ -241,11 +241,11 @@ impl Language<'_> {
     /// The servers that a call names, such as C in `run no=C`.
     pub fn servers_in(self, op: &str) -> Vec<NodeId> {
         let pieces: Vec<&str> = op.split_inclusive([' ', '=', ',']).collect();
-        let named = |(place, piece): (usize, &&str)| {
+        let named = |(index, piece): (usize, &&str)| {
             let word = piece.trim_end_matches([' ', '=', ',']);
-            let node = word.parse::<NodeId>().ok().filter(|it| !it.is_client() && place > 0)?;
+            let node = word.parse::<NodeId>().ok().filter(|it| !it.is_client() && index > 0)?;
             let other =
-                [&pieces[..place].concat(), NONSENSE, &piece[word.len()..], &pieces[place + 1..].concat()]
+                [&pieces[..index].concat(), NONSENSE, &piece[word.len()..], &pieces[index + 1..].concat()]
                     .concat();
             let first = other.replacen(NONSENSE, "A", 1);
             ((self.entry.check_op)(&other).is_err() && (self.entry.check_op)(&first).is_ok()).then_some(node)

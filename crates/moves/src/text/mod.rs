@@ -122,9 +122,9 @@ impl<'a> Lines<'a> {
         let mut remarks = if has_remarks { remarks::remarks_below(text, head.0)? } else { Vec::new() };
         let moves: Vec<_> = lines.filter(|(line, _)| remarks.iter().all(|(own, _)| own != line)).collect();
         let is_puzzle = has_remarks && moves.iter().any(|(_, line)| is_of_puzzle(line));
-        if let Some(place) = remarks.iter().position(|(_, it)| it.kind == RemarkKind::Title) {
-            remarks[place].0 = head.0;
-            remarks[..=place].rotate_right(1);
+        if let Some(index) = remarks.iter().position(|(_, it)| it.kind == RemarkKind::Title) {
+            remarks[index].0 = head.0;
+            remarks[..=index].rotate_right(1);
         }
 
         if let Some(&(line, _)) =

@@ -92,7 +92,7 @@ impl Language<'_> {
 
     /// Fills in a wording. `None` if a slot has no value.
     pub(super) fn filled(self, wording: &str, values: &Slots) -> Option<String> {
-        let piece = |(place, piece): (usize, &str)| match place % 2 {
+        let piece = |(index, piece): (usize, &str)| match index % 2 {
             0 => Some(piece.to_owned()),
             _ => self.slot_text(piece, values.get(piece)?),
         };

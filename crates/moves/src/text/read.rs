@@ -43,7 +43,7 @@ impl Language<'_> {
         // A call may itself contain commas. So take the shortest beginning that is a deed, and is followed by clauses.
         let ends = clause_ends(&lower);
         let mut error = None;
-        for (place, &end) in ends.iter().enumerate().filter(|&(_, &end)| end > start || exact_op.is_some()) {
+        for (index, &end) in ends.iter().enumerate().filter(|&(_, &end)| end > start || exact_op.is_some()) {
             let words = line[start.min(end)..end].trim();
             let deeds = match &exact_op {
                 Some(op) => self.quoted_call(op.clone(), words).map(|deed| Ok(vec![deed])),
@@ -56,7 +56,7 @@ impl Language<'_> {
                 },
             };
             let clauses =
-                ends[place..].windows(2).map(|pair| lower[pair[0]..pair[1]].trim_matches([',', ' ']));
+                ends[index..].windows(2).map(|pair| lower[pair[0]..pair[1]].trim_matches([',', ' ']));
             match deeds.map(|deeds| self.with_clauses(deeds?, clauses)) {
                 Some(Ok(moves)) => return Ok(moves),
                 Some(Err(why)) => error = error.or(Some(why)),

@@ -154,7 +154,7 @@ impl Language<'_> {
 /// Turns `five` into `5`.
 pub(crate) fn in_digits(number: &str) -> String {
     const WORDS: [&str; 10] = ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
-    WORDS.iter().position(|word| *word == number).map_or(number.to_owned(), |place| (place + 1).to_string())
+    WORDS.iter().position(|word| *word == number).map_or(number.to_owned(), |index| (index + 1).to_string())
 }
 
 /// `150 ms`, `2s`, `ten seconds`.
@@ -199,7 +199,7 @@ pub(super) fn ordinal(word: &str) -> Option<usize> {
     ORDINALS
         .iter()
         .position(|it| *it == word)
-        .map(|place| place + 1)
+        .map(|index| index + 1)
         .or_else(in_digits)
         .filter(|&nth| nth > 0)
 }

@@ -150,7 +150,7 @@ fn a_transaction_reads_as_it_is_spoken() {
 
 #[test]
 fn a_call_has_one_name_in_its_title_its_bar_and_the_text() {
-    for (protocol, written, spoken, place) in [
+    for (protocol, written, spoken, index) in [
         ("vr", "put x 12", "write x=12", "at A"),
         ("ids", "new 1", "add a row for user 1", "by c1"),
         ("2pc", "run no=C", "transact (C against)", "at A"),
@@ -159,7 +159,7 @@ fn a_call_has_one_name_in_its_title_its_bar_and_the_text() {
     ] {
         let scenario = read(&format!("{protocol}; {written} at A"));
         let run = crate::run(&scenario);
-        assert_eq!(run.trace().moves()[0].title, format!("{spoken} {place}"));
+        assert_eq!(run.trace().moves()[0].title, format!("{spoken} {index}"));
         assert_eq!(run.op(run.trace().ops().next().unwrap().id).unwrap().0, spoken);
         let text = format!("{protocol}; {spoken} at A");
         for typed in [text.to_uppercase(), text] {

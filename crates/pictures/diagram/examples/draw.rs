@@ -14,7 +14,7 @@ use lightcone_sim::{Ns, Scenario};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let args: Vec<String> = std::env::args().skip(1).collect();
-    let arg = |place: usize| args.get(place).map(String::as_str).filter(|text| !text.is_empty());
+    let arg = |index: usize| args.get(index).map(String::as_str).filter(|text| !text.is_empty());
     let what = arg(0).unwrap_or("raft");
     let (name, example) = what.split_once(':').unwrap_or((what, ""));
     let scenario: Scenario = match lightcone_protocols::find(name) {

@@ -56,7 +56,7 @@ pub fn merge(base: &mut Value, changes: Value) -> Result<(), String> {
 }
 
 fn item(items: &[Value], part: &str) -> Option<usize> {
-    let numbered = part.parse().ok().filter(|&place: &usize| place < items.len());
+    let numbered = part.parse().ok().filter(|&index: &usize| index < items.len());
     numbered.or_else(|| items.iter().position(|item| item["name"] == part))
 }
 
@@ -64,10 +64,10 @@ fn item(items: &[Value], part: &str) -> Option<usize> {
 fn part_mut<'a>(within: &'a mut Value, part: &str) -> Result<&'a mut Value, String> {
     match within {
         Value::Array(items) => match item(items, part) {
-            Some(place) => Ok(&mut items[place]),
+            Some(index) => Ok(&mut items[index]),
             None => {
-                let name = |(place, item): (usize, &Value)| {
-                    item["name"].as_str().map_or(place.to_string(), str::to_owned)
+                let name = |(index, item): (usize, &Value)| {
+                    item["name"].as_str().map_or(index.to_string(), str::to_owned)
                 };
                 Err(format!(
                     "the list has no item `{part}`, only [{}]",

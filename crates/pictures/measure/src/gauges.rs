@@ -74,9 +74,9 @@ impl Gauges {
             groups.entry(self.members.group(*node).unwrap_or(Group::Unknown)).or_default().push(sums);
         }
         let series = groups.into_iter().map(|(group, nodes)| {
-            let sample = |place: usize| {
-                let value = self.value(&nodes.iter().map(|sums| sums[place]).collect::<Vec<_>>(), place);
-                Sample { window: self.windows.get(place), value, example: None, undecided: 0, begun: 0 }
+            let sample = |index: usize| {
+                let value = self.value(&nodes.iter().map(|sums| sums[index]).collect::<Vec<_>>(), index);
+                Sample { window: self.windows.get(index), value, example: None, undecided: 0, begun: 0 }
             };
             let samples = (0..self.window().unwrap_or(0)).map(sample).collect();
             Series {
@@ -89,9 +89,9 @@ impl Gauges {
         series.collect()
     }
 
-    /// Combines the nodes' gauges in window `place`. The level of a node that is down counts as 0.
-    fn value(&self, nodes: &[Sums], place: usize) -> Option<f64> {
-        let (from, to) = self.windows.get(place);
+    /// Combines the nodes' gauges in window `index`. The level of a node that is down counts as 0.
+    fn value(&self, nodes: &[Sums], index: usize) -> Option<f64> {
+        let (from, to) = self.windows.get(index);
         let value = |(part, whole): Sums| match self.unit {
             "%" => (whole > 0.0).then(|| 100.0 * part / whole),
             "/s" => Some(part / (to - from).as_secs_f64()),

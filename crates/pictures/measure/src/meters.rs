@@ -23,9 +23,9 @@ impl Meters {
     pub fn set(&mut self, now: Ns, gauges: Vec<Gauge>) {
         let span = now.since(std::mem::replace(&mut self.since, now)).0 as f64;
         let mut is_same_list = gauges.len() == self.gauges.len();
-        for (place, (old, sums)) in self.gauges.iter().zip(&mut self.sums).enumerate() {
+        for (index, (old, sums)) in self.gauges.iter().zip(&mut self.sums).enumerate() {
             let is_same = |new: &&Gauge| std::ptr::eq(new.name, old.name) || new.name == old.name;
-            let in_place = gauges.get(place).filter(is_same);
+            let in_place = gauges.get(index).filter(is_same);
             is_same_list &= in_place.is_some();
             let new = in_place.or_else(|| gauges.iter().find(is_same)).unwrap_or(old);
             // If a counter has decreased, assume that it was reset to 0.

@@ -191,9 +191,9 @@ impl Plan {
 
     /// Explains each quantity that has no points, except those that [`Plan::undecided`] covers.
     pub fn gaps(&self, readings: &[&Readings]) -> Vec<String> {
-        let gap = |(place, query): (usize, &Query)| {
+        let gap = |(index, query): (usize, &Query)| {
             let mut samples =
-                readings.iter().flat_map(|run| &run.series[place]).flat_map(|series| &series.samples);
+                readings.iter().flat_map(|run| &run.series[index]).flat_map(|series| &series.samples);
             let first = readings
                 .first()
                 .filter(|_| samples.all(|sample| sample.value.is_none() && sample.undecided == 0))?;

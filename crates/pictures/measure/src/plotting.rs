@@ -35,8 +35,8 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
     let mut kinds: Vec<(usize, &str)> = Vec::new();
     let mut units: Vec<&str> = Vec::new();
     for source in &sources {
-        place_of(&mut kinds, (source.variant, source.group));
-        place_of(&mut units, source.unit);
+        index_of(&mut kinds, (source.variant, source.group));
+        index_of(&mut units, source.unit);
     }
     // A server's line gets the same colour as that server has in the picture of a hash ring.
     let server = |group: &str| group.parse::<NodeId>().ok().filter(|node| !node.is_client());
@@ -44,9 +44,9 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
     for unit in units {
         let own: Vec<&Source<'_>> = sources.iter().filter(|source| source.unit == unit).collect();
         let mut queries = Vec::new();
-        own.iter().for_each(|source| _ = place_of(&mut queries, source.query));
-        let line = |place: usize| {
-            let source = own[place];
+        own.iter().for_each(|source| _ = index_of(&mut queries, source.query));
+        let line = |index: usize| {
+            let source = own[index];
             let (style, points) = match chart.kind {
                 _ if chart.sweep.is_some() || plan.is_whole => {
                     (Style::Dotted, over_sweep(plan, source, readings.len()))
@@ -72,9 +72,9 @@ pub(crate) fn plot(plan: &Plan, readings: &[&Readings]) -> Plot {
                 _ => (
                     match server(source.group).filter(|_| is_by_server) {
                         Some(node) => node.number().into(),
-                        None => place_of(&mut kinds, (source.variant, source.group)),
+                        None => index_of(&mut kinds, (source.variant, source.group)),
                     },
-                    place_of(&mut queries, source.query),
+                    index_of(&mut queries, source.query),
                 ),
             };
             Line { name: names.join(", "), style, hue, dash, points }
@@ -110,7 +110,7 @@ fn dash_overlapping_lines(lines: &mut [Line]) {
 }
 
 /// Returns the index of `item`, appending it if absent.
-fn place_of<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
+fn index_of<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
     list.iter().position(|known| *known == item).unwrap_or_else(|| {
         list.push(item);
         list.len() - 1
@@ -124,8 +124,8 @@ fn sources<'a>(plan: &Plan, readings: &[&'a Readings]) -> Vec<Source<'a>> {
         for (query, series) in
             readings.series.iter().enumerate().flat_map(|(query, all)| all.iter().map(move |it| (query, it)))
         {
-            let place = place_of(&mut keys, (variant, query, &series.group));
-            if place == sources.len() {
+            let index = index_of(&mut keys, (variant, query, &series.group));
+            if index == sources.len() {
                 sources.push(Source {
                     variant,
                     query,
@@ -134,7 +134,7 @@ fn sources<'a>(plan: &Plan, readings: &[&'a Readings]) -> Vec<Source<'a>> {
                     runs: Vec::new(),
                 });
             }
-            sources[place].runs.push((run, series));
+            sources[index].runs.push((run, series));
         }
     }
     sources.sort_by_key(|source| (source.query, source.variant));
@@ -157,7 +157,7 @@ fn empty_plot(plan: &Plan) -> Plot {
             let mut own: Vec<Span> =
                 scenario.script.iter().filter_map(|entry| mark(entry, scenario, protocol)).collect();
             own.sort_by(|one, other| one.from.total_cmp(&other.from));
-            merge_fault_spans(own).into_iter().for_each(|mark| _ = place_of(&mut plot.marks, mark));
+            merge_fault_spans(own).into_iter().for_each(|mark| _ = index_of(&mut plot.marks, mark));
         }
         plot.marks.sort_by(|one, other| one.from.total_cmp(&other.from));
     } else {
@@ -256,11 +256,11 @@ fn samples(
     plan: &Plan,
     source: &Source<'_>,
     runs: impl Iterator<Item = usize>,
-    place: usize,
+    index: usize,
 ) -> Vec<(usize, Sample)> {
     let sample = |run: usize| match source.runs.binary_search_by_key(&run, |&(run, _)| run) {
-        Ok(found) => source.runs[found].1.samples.get(place).copied(),
-        Err(_) => Some(sample_without_requests(plan, source, source.runs[0].1.samples.get(place)?)),
+        Ok(found) => source.runs[found].1.samples.get(index).copied(),
+        Err(_) => Some(sample_without_requests(plan, source, source.runs[0].1.samples.get(index)?)),
     };
     runs.filter_map(|run| Some((run, sample(run)?))).collect()
 }
@@ -279,11 +279,11 @@ fn over_time(
     range: (f64, f64),
 ) -> (Style, Vec<Point>) {
     let windows = &source.runs[0].1.samples;
-    let at = |(place, first): (usize, &Sample)| {
+    let at = |(index, first): (usize, &Sample)| {
         let (from, to) = (first.window.0.as_secs_f64(), first.window.1.as_secs_f64());
         let runs = (source.variant..readings.len()).step_by(plan.cases.len());
         let x = f64::midpoint(from.max(range.0), to.min(range.1));
-        Point { span: Some((from, to)), ..point(x, &samples(plan, source, runs, place)) }
+        Point { span: Some((from, to)), ..point(x, &samples(plan, source, runs, index)) }
     };
     let width = windows.first().map_or(0.0, |first| (first.window.1 - first.window.0).as_secs_f64());
     let style = if width * FEW_WINDOWS as f64 > range.1 - range.0 { Style::Steps } else { Style::Plain };
@@ -316,9 +316,9 @@ fn bars((run, series): (usize, &Series), edges: &[f64]) -> Vec<Point> {
     };
     let mut points: Vec<Point> = edges.windows(2).map(bin).collect();
     for (value, count, example) in series.durations.buckets().filter(|(value, ..)| *value != Ns::NEVER) {
-        let place = edges.partition_point(|&edge| edge <= ms(value)).clamp(1, points.len()) - 1;
-        *points[place].y.get_or_insert(0.0) += percent_of(count, &series.durations);
-        points[place].cause.get_or_insert(cause(run, example));
+        let index = edges.partition_point(|&edge| edge <= ms(value)).clamp(1, points.len()) - 1;
+        *points[index].y.get_or_insert(0.0) += percent_of(count, &series.durations);
+        points[index].cause.get_or_insert(cause(run, example));
     }
     points
 }

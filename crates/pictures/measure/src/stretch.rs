@@ -131,10 +131,10 @@ fn record(scenario: &Scenario, spans: &[Span]) -> Result<Recording, String> {
     let lane = |span: &Span| rows.iter().position(|&other| other == row(span)).unwrap_or(0) as u32;
     // A lane's events must be in time order.
     let mut order: Vec<usize> = (0..spans.len()).collect();
-    order.sort_by_key(|&place| spans[place].from);
-    let event = |place| order.iter().position(|&other| other == place).map(|event| event as u32);
+    order.sort_by_key(|&index| spans[index].from);
+    let event = |index| order.iter().position(|&other| other == index).map(|event| event as u32);
     let (mut logged, mut details) = (Vec::new(), Vec::new());
-    for (span, number) in order.iter().map(|&place| &spans[place]).zip(0..) {
+    for (span, number) in order.iter().map(|&index| &spans[index]).zip(0..) {
         logged.push(LoggedEvent { lane: lane(span), at: Some(span.from.0), words: &span.words });
         let (lasted, parent) = (Some(span.lasted.0), span.parent.and_then(event));
         details.push(Detail { event: number, lasted, parent, failed: span.failed, attributes: "" });

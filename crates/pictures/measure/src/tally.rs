@@ -254,8 +254,8 @@ impl Tally {
     fn spread(&mut self, group: Group, example: Example) {
         let windows = self.windows;
         let Some(first) = windows.at(example.from.max(windows.span().0)) else { return };
-        for (place, cell) in self.cells(group).iter_mut().enumerate().skip(first) {
-            let (from, to) = windows.get(place);
+        for (index, cell) in self.cells(group).iter_mut().enumerate().skip(first) {
+            let (from, to) = windows.get(index);
             if from >= example.to {
                 break;
             }
@@ -270,12 +270,12 @@ impl Tally {
         let is_by_kind = self.query.quantity == Quantity::Errors && self.query.keys.by == Some(By::Outcome);
         let groups = self.groups.iter().filter(|(group, _)| !is_by_kind || **group != Group::Outcome(OK));
         let series = groups.map(|(group, cells)| {
-            let sample = |place: usize| {
-                let all = || self.groups.values().map(|cells| cells[place].count).sum();
-                let among = if is_by_kind { all() } else { cells[place].count };
+            let sample = |index: usize| {
+                let all = || self.groups.values().map(|cells| cells[index].count).sum();
+                let among = if is_by_kind { all() } else { cells[index].count };
                 let origin = self.begun.get(group).or(self.begun.get(&Group::All));
-                let (begun, undecided) = origin.map_or((0, 0), |windows| windows[place]);
-                let sample = Sample { begun, undecided, ..self.sample(&cells[place], place, among) };
+                let (begun, undecided) = origin.map_or((0, 0), |windows| windows[index]);
+                let sample = Sample { begun, undecided, ..self.sample(&cells[index], index, among) };
                 if self.misleads(&sample, now) {
                     Sample { value: None, example: None, ..sample }
                 } else {
@@ -307,8 +307,8 @@ impl Tally {
     }
 
     /// `among` is the denominator for shares and per-call means.
-    fn sample(&self, cell: &Cell, place: usize, among: u64) -> Sample {
-        let window = self.windows.get(place);
+    fn sample(&self, cell: &Cell, index: usize, among: u64) -> Sample {
+        let window = self.windows.get(index);
         let timed = |found: Option<(Ns, Example)>| (found.map(|it| ms(it.0)), found.map(|it| it.1));
         let each = (among > 0).then(|| cell.sum / among as f64);
         let (value, example) = match self.query.quantity {
@@ -319,7 +319,7 @@ impl Tally {
             }
             Quantity::Attempts => (each, cell.example),
             Quantity::Count => (Some(cell.sum), cell.example),
-            _ => (Some(cell.sum / self.windows.seconds(place)).filter(|rate| rate.is_finite()), cell.example),
+            _ => (Some(cell.sum / self.windows.seconds(index)).filter(|rate| rate.is_finite()), cell.example),
         };
         Sample { window, value, example, begun: 0, undecided: 0 }
     }

@@ -61,14 +61,14 @@ impl Windows {
         (self.from..self.to).contains(&time).then(|| ((time.0 - self.from.0) / self.width.0) as usize)
     }
 
-    pub(crate) fn get(&self, place: usize) -> (Ns, Ns) {
-        let from = self.from + Ns(self.width.0 * place as u64);
+    pub(crate) fn get(&self, index: usize) -> (Ns, Ns) {
+        let from = self.from + Ns(self.width.0 * index as u64);
         (from, (from + self.width).min(self.to))
     }
 
     /// The seconds by which a window's count is divided for a rate.
-    pub(crate) fn seconds(&self, place: usize) -> f64 {
-        let (from, to) = self.get(place);
+    pub(crate) fn seconds(&self, index: usize) -> f64 {
+        let (from, to) = self.get(index);
         to.since(from.max(self.idle_until)).as_secs_f64()
     }
 

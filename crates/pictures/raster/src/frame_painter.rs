@@ -142,8 +142,8 @@ impl<'painter> FramePainter<'painter> {
     fn pixels_of(&self, group: &Group) -> Option<IntRect> {
         let shape = group.abs_stroke_bounding_box();
         let [left, top, right, bottom] = [shape.left(), shape.top(), shape.right(), shape.bottom()]
-            .map(|place| (place * self.density) as i32);
-        let within = |place: i32, side: u32| place.clamp(0, side as i32);
+            .map(|index| (index * self.density) as i32);
+        let within = |index: i32, side: u32| index.clamp(0, side as i32);
         let (width, height) = self.size;
         IntRect::from_ltrb(
             within(left - EDGE_PX, width),
@@ -286,13 +286,13 @@ fn merged(mut areas: Vec<IntRect>) -> Vec<IntRect> {
     };
     let mut merged: Vec<IntRect> = Vec::new();
     while let Some(area) = areas.pop() {
-        let near = merged.iter().enumerate().find_map(|(place, other)| {
+        let near = merged.iter().enumerate().find_map(|(index, other)| {
             let both = union(&area, other)?;
-            (size(&both) <= MAX_MERGED_AREA_RATIO * (size(&area) + size(other))).then_some((place, both))
+            (size(&both) <= MAX_MERGED_AREA_RATIO * (size(&area) + size(other))).then_some((index, both))
         });
         match near {
-            Some((place, both)) => {
-                merged.swap_remove(place);
+            Some((index, both)) => {
+                merged.swap_remove(index);
                 areas.push(both);
             }
             None => merged.push(area),

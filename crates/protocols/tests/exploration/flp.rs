@@ -85,12 +85,12 @@ fn heavy_it_goes_on_for_ever_and_nothing_waits_for_ever() {
 fn the_lab_shows(adversary: &Adversary<BenOr>, schedule: &Schedule) {
     let lab = lightcone_labs::find("agree/flp").unwrap();
     let lab = lightcone_labs::read("agree/flp", lab, lightcone_protocols::all()).unwrap();
-    let place = lab.steps.iter().position(|step| step.title == "The adversary").unwrap();
+    let index = lab.steps.iter().position(|step| step.title == "The adversary").unwrap();
     let told = scenario(adversary, schedule, "001");
     let script = |scenario: &Scenario| -> Vec<_> {
         scenario.script.iter().map(|entry| (entry.at, entry.action.clone())).collect()
     };
-    assert_eq!(script(lab.scenario_of(place)), script(&told));
+    assert_eq!(script(lab.scenario_of(index)), script(&told));
     let mut run = Run::<BenOr>::start(told.clone()).unwrap();
     run.run_until(told.until, u64::MAX);
     assert_eq!(

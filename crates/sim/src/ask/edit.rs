@@ -63,8 +63,8 @@ pub fn patched(scenario: &Scenario, patch: &Value) -> Result<Scenario, String> {
         match (key.as_str(), value) {
             (WITHOUT_KEY, Value::Array(ids)) => {
                 for id in ids {
-                    let place = kept.iter().position(|entry| *id == entry.id.0);
-                    kept.remove(place.ok_or_else(|| format!("the script has no entry {id}"))?);
+                    let index = kept.iter().position(|entry| *id == entry.id.0);
+                    kept.remove(index.ok_or_else(|| format!("the script has no entry {id}"))?);
                 }
             }
             (WITH_KEY, _) => set_or_remove(&mut fields, "script", value),

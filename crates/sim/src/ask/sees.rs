@@ -17,7 +17,7 @@ pub(super) fn answer(session: &dyn Session, viewer: NodeId, now: Key) -> Option<
     let trace = session.trace();
     let events = &trace.lane(viewer)?.events[..trace.node_count_until(viewer, now) as usize];
     let index =
-        events.iter().rposition(|event| event.kind.is_activation()).map_or(0, |place| place as u32 + 1);
+        events.iter().rposition(|event| event.kind.is_activation()).map_or(0, |position| position as u32 + 1);
     let step = EventId { node: viewer, index };
 
     let mut lanes = Vec::new();
@@ -67,13 +67,13 @@ pub(super) fn answer(session: &dyn Session, viewer: NodeId, now: Key) -> Option<
 /// that node nothing.
 fn is_unconfirmed(trace: &Trace, step: EventId, latest: EventId) -> bool {
     let Some((lane, step)) = trace.lane(step.node).zip(trace.event(step)) else { return false };
-    let Some(place) = lane.messages[..step.sent as usize].iter().rposition(|it| it.to == latest.node) else {
+    let Some(index) = lane.messages[..step.sent as usize].iter().rposition(|it| it.to == latest.node) else {
         return false;
     };
 
-    let seq = place as u32 + 1;
+    let seq = index as u32 + 1;
     let copies = lane.copies.range((seq, 0)..=(seq, u32::MAX)).map(|(_, copy)| copy);
-    !copies.chain([&lane.messages[place]]).any(|it| (1..=latest.index).contains(&it.fate.event))
+    !copies.chain([&lane.messages[index]]).any(|it| (1..=latest.index).contains(&it.fate.event))
 }
 
 /// Says when the event `latest` of another node entered the viewer's causal past, and which node relayed the news if it

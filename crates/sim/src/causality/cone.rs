@@ -50,8 +50,8 @@ impl Cone {
         let from_begin = |trace: &&Trace| trace.order().partition_point(|&id| at(trace, id) < begin);
         let mut places: Vec<usize> = traces.iter().map(from_begin).collect();
         loop {
-            let next = traces.iter().zip(&places).enumerate().filter_map(|(run, (trace, &place))| {
-                let event = *trace.order().get(place)?;
+            let next = traces.iter().zip(&places).enumerate().filter_map(|(run, (trace, &index))| {
+                let event = *trace.order().get(index)?;
                 Some((at(trace, event), run, event))
             });
             let Some((sent, run, event)) = next.min_by_key(|&(sent, run, _)| (sent, run)) else { return };

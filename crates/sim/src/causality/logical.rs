@@ -103,7 +103,7 @@ fn shared_out(count: usize) -> Vec<Stamp> {
     let mut stamps = vec![Stamp::seed()];
     while stamps.len() < count {
         let lacking = count - stamps.len();
-        let forked = stamps.iter().enumerate().flat_map(|(place, stamp)| match place < lacking {
+        let forked = stamps.iter().enumerate().flat_map(|(index, stamp)| match index < lacking {
             true => <[Stamp; 2]>::from(stamp.fork()).to_vec(),
             false => vec![stamp.clone()],
         });

@@ -120,15 +120,15 @@ impl Trace {
                 count => lane.events[count as usize - 1].activation,
             })
             .collect();
-        (0..self.lanes.len()).map(move |place| {
-            let events = &self.lanes[place].events;
+        (0..self.lanes.len()).map(move |position| {
+            let events = &self.lanes[position].events;
             let beyond = |index: u32, of: usize| {
-                self.entry(place, events[index as usize - 1].activation, of) > activations[of]
+                self.entry(position, events[index as usize - 1].activation, of) > activations[of]
             };
-            let count = counts[place];
-            let others = (0..self.lanes.len()).filter(|&of| count > 0 && of != place && beyond(count, of));
+            let count = counts[position];
+            let others = (0..self.lanes.len()).filter(|&of| count > 0 && of != position && beyond(count, of));
             let seen = others.map(|of| first(count, |index| beyond(index, of))).min();
-            (self.nodes.at(place), count, seen)
+            (self.nodes.at(position), count, seen)
         })
     }
 

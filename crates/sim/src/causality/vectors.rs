@@ -37,7 +37,7 @@ pub(crate) struct Line<'a> {
 
 /// The root of a lane's vector after `activations` activations.
 pub(crate) fn after(roots: &[u32], activations: u32) -> u32 {
-    activations.checked_sub(1).and_then(|place| roots.get(place as usize)).copied().unwrap_or(ZERO)
+    activations.checked_sub(1).and_then(|index| roots.get(index as usize)).copied().unwrap_or(ZERO)
 }
 
 impl Vectors {
@@ -103,12 +103,12 @@ impl Vectors {
 
     /// Merges two inner nodes child by child, when neither is known to dominate.
     fn mix(&mut self, four: [u32; 4], level: u32, set: Option<(usize, u32)>) -> u32 {
-        let node = |place: usize| self.tree[four[place] as usize];
+        let node = |index: usize| self.tree[four[index] as usize];
         let (a, b, c, d) = (node(0), node(1), node(2), node(3));
         let mut both = a;
-        for place in 0..FAN_OUT {
-            let set = set.filter(|&(entry, _)| child_slot(entry, level) == place);
-            both[place] = self.merge([a[place], b[place], c[place], d[place]], level - 1, set);
+        for index in 0..FAN_OUT {
+            let set = set.filter(|&(entry, _)| child_slot(entry, level) == index);
+            both[index] = self.merge([a[index], b[index], c[index], d[index]], level - 1, set);
         }
         self.shared(both, [(a, four[0]), (b, four[1])])
     }
@@ -116,7 +116,7 @@ impl Vectors {
     #[inline(always)]
     fn mix_leaves(&mut self, mine: u32, theirs: u32, set: Option<(usize, u32)>) -> u32 {
         let (a, b) = (self.tree[mine as usize], self.tree[theirs as usize]);
-        let mut both = std::array::from_fn(|place| a[place].max(b[place]));
+        let mut both = std::array::from_fn(|index| a[index].max(b[index]));
         if let Some((entry, value)) = set {
             both[child_slot(entry, 0)] = value;
         }
@@ -126,17 +126,17 @@ impl Vectors {
     #[inline(always)]
     fn shared(&mut self, node: [u32; FAN_OUT], known: [([u32; FAN_OUT], u32); 2]) -> u32 {
         match known {
-            [(same, place), _] | [_, (same, place)] if same == node => place,
+            [(same, index), _] | [_, (same, index)] if same == node => index,
             _ => self.add(node),
         }
     }
 
     fn set(&mut self, node: u32, level: u32, entry: usize, value: u32) -> u32 {
         let mut parts = self.tree[node as usize];
-        let place = child_slot(entry, level);
-        parts[place] = match level.checked_sub(1) {
+        let index = child_slot(entry, level);
+        parts[index] = match level.checked_sub(1) {
             None => value,
-            Some(below) => self.set(parts[place], below, entry, value),
+            Some(below) => self.set(parts[index], below, entry, value),
         };
         self.add(parts)
     }
@@ -170,18 +170,18 @@ impl Pasts {
     pub fn add(&mut self, line: usize, incoming: impl IntoIterator<Item = (usize, u32)>) {
         let before = self.lines[line].last().copied().unwrap_or(ZERO);
         self.lines[line].push(before);
-        for (sender, place) in incoming {
+        for (sender, index) in incoming {
             let [mine, theirs] = [line, sender].map(|lane| Line { lane, roots: &self.lines[lane] });
-            let vector = self.vectors.heard(mine, theirs, place);
+            let vector = self.vectors.heard(mine, theirs, index);
             self.lines[line].last_mut().into_iter().for_each(|last| *last = vector);
         }
     }
 
-    /// The entry for line `of` in the vector clock of event `(line, place)`; 0 if either line does not exist.
-    pub fn vector_entry(&self, (line, place): (usize, u32), of: usize) -> u32 {
+    /// The entry for line `of` in the vector clock of event `(line, index)`; 0 if either line does not exist.
+    pub fn vector_entry(&self, (line, index): (usize, u32), of: usize) -> u32 {
         match self.lines.get(line) {
-            Some(_) if line == of => place,
-            Some(roots) if of < self.lines.len() => self.vectors.get(after(roots, place), of),
+            Some(_) if line == of => index,
+            Some(roots) if of < self.lines.len() => self.vectors.get(after(roots, index), of),
             _ => 0,
         }
     }

@@ -188,7 +188,7 @@ pub(crate) struct Adapter<P>(pub P);
 
 pub(crate) trait AnyMonitors: Any {
     fn copy(&self) -> Box<dyn AnyMonitors>;
-    fn name(&self, place: usize) -> Option<&'static str>;
+    fn name(&self, index: usize) -> Option<&'static str>;
 }
 
 struct Monitors<P: Protocol>(Vec<Box<dyn Monitor<P>>>);
@@ -203,9 +203,9 @@ impl<P: Protocol> AnyMonitors for Monitors<P> {
         Box::new(Monitors(copies))
     }
 
-    fn name(&self, place: usize) -> Option<&'static str> {
+    fn name(&self, index: usize) -> Option<&'static str> {
         let monitors = self.0.as_slice();
-        if place < monitors.len() { Some(monitors[place].name()) } else { None }
+        if index < monitors.len() { Some(monitors[index].name()) } else { None }
     }
 }
 

@@ -19,16 +19,16 @@ pub(super) struct CallWords {
 
 impl Engine {
     /// A call and its result in the protocol's words.
-    pub(super) fn spoken_call(&self, index: usize, place: usize) -> Option<(String, Option<String>)> {
-        let (request, answer) = self.machine.op(index, place, true)?;
+    pub(super) fn spoken_call(&self, index: usize, position: usize) -> Option<(String, Option<String>)> {
+        let (request, answer) = self.machine.op(index, position, true)?;
         Some((spoken::spoken(self.machine.factory.info.spoken, &request).unwrap_or(request), answer))
     }
 
     /// Like `spoken_call`, but a name from the scenario comes first.
-    pub(super) fn named_call(&self, index: usize, place: usize) -> Option<(String, Option<String>)> {
-        let (request, answer) = self.spoken_call(index, place)?;
+    pub(super) fn named_call(&self, index: usize, position: usize) -> Option<(String, Option<String>)> {
+        let (request, answer) = self.spoken_call(index, position)?;
         let name = Some(&self.scenario.call_names).filter(|names| !names.is_empty()).and_then(|names| {
-            let written = self.machine.op(index, place, false)?.0;
+            let written = self.machine.op(index, position, false)?.0;
             names.get(&written).or(names.get(&request))
         });
         Some((name.cloned().unwrap_or(request), answer))
@@ -40,11 +40,11 @@ impl Engine {
         let of_call = || {
             let sender = self.trace.sender(id).filter(|_| id.node.is_client())?;
             let calls = &self.trace.lane(id.node)?.ops;
-            let place = calls.partition_point(|call| call.invoked <= sender.index).checked_sub(1)?;
+            let position = calls.partition_point(|call| call.invoked <= sender.index).checked_sub(1)?;
             let index = self.trace.nodes().index(id.node)?;
-            let (call, _) = self.spoken_call(index, place)?;
+            let (call, _) = self.spoken_call(index, position)?;
             (call == label || call.split_once(' ')?.1 == label.trim_end_matches('?'))
-                .then(|| Some(self.named_call(index, place)?.0))?
+                .then(|| Some(self.named_call(index, position)?.0))?
         };
         of_call()
             .or_else(|| spoken::label(self.machine.factory.info.spoken, &label))
@@ -57,8 +57,8 @@ impl Engine {
         let mut known = self.call_words.lock().unwrap_or_else(PoisonError::into_inner);
         known.entered.resize(self.machine.lines.len(), 0);
         for (index, line) in self.machine.lines.iter().enumerate() {
-            for place in known.entered[index]..line.calls.len() {
-                let forms = self.machine.op(index, place, false).zip(self.named_call(index, place));
+            for position in known.entered[index]..line.calls.len() {
+                let forms = self.machine.op(index, position, false).zip(self.named_call(index, position));
                 let forms = forms.map(|((written, _), (words, _))| (written, words));
                 known.words.extend(forms.filter(|(written, words)| written != words));
             }

@@ -115,11 +115,11 @@ impl Growing {
         self.forget_arrivals();
 
         let script = &self.engine.scenario.script;
-        let place = script.iter().rposition(|it| it.id == entry.id);
-        let is_ahead = self.is_ahead(&entry) && place.is_none_or(|place| self.is_ahead(&script[place]));
+        let index = script.iter().rposition(|it| it.id == entry.id);
+        let is_ahead = self.is_ahead(&entry) && index.is_none_or(|index| self.is_ahead(&script[index]));
         let script = &mut self.engine.scenario.script;
-        match place {
-            Some(place) => script[place] = entry,
+        match index {
+            Some(index) => script[index] = entry,
             None => script.push(entry),
         }
 

@@ -67,25 +67,25 @@ impl Line {
     /// Returns the column that stores this message's payload, and the payload's index in it.
     #[inline]
     pub(super) fn find(&self, form: Form) -> (&dyn Column, usize) {
-        match self.forged_place(form) {
-            Some(place) => (&*self.forged, place),
+        match self.forged_index(form) {
+            Some(index) => (&*self.forged, index),
             None => (&*self.messages, (form.seq as usize).wrapping_sub(1)),
         }
     }
 
     #[inline]
-    fn forged_place(&self, form: Form) -> Option<usize> {
+    fn forged_index(&self, form: Form) -> Option<usize> {
         if form.copy == 1 { None } else { self.forms.get(&form).copied() }
     }
 
     #[inline]
     pub fn message(&self, form: Form) -> Option<&dyn Any> {
-        let (column, place) = self.find(form);
-        column.get(place)
+        let (column, index) = self.find(form);
+        column.get(index)
     }
 
     pub(super) fn is_forged(&self, form: Form) -> bool {
-        self.forged_place(form).is_some()
+        self.forged_index(form).is_some()
     }
 
     pub(super) fn forge(&mut self, form: Form, says: &dyn Any) {
@@ -100,10 +100,10 @@ impl Line {
 
     /// Records an operation's result and returns its index; `None` if it is unknown or has already returned.
     pub(super) fn answer(&mut self, op: OpId, ret: Arc<dyn Text>) -> Option<usize> {
-        let place = self.calls.iter().rposition(|call| call.id == op)?;
-        let call = Some(&mut self.calls[place]).filter(|call| call.ret.is_none())?;
+        let index = self.calls.iter().rposition(|call| call.id == op)?;
+        let call = Some(&mut self.calls[index]).filter(|call| call.ret.is_none())?;
         call.ret = Some(ret);
-        Some(place)
+        Some(index)
     }
 
     /// Fills this empty `Line` with the first messages, timers and calls of `from`, as many of each as `extent` says.
@@ -112,8 +112,8 @@ impl Line {
         self.timers.extend(&*from.timers, 0..extent.timers);
         self.calls = super::head(&from.calls, extent.calls);
         // Forgeries are created when their original is sent, so copy those of every reused message.
-        for (&form, &place) in from.forms.range(..=Form { seq: extent.messages as u32, copy: u32::MAX }) {
-            self.forge(form, from.forged.at(place));
+        for (&form, &index) in from.forms.range(..=Form { seq: extent.messages as u32, copy: u32::MAX }) {
+            self.forge(form, from.forged.at(index));
         }
     }
 
@@ -121,7 +121,7 @@ impl Line {
     /// `Flaw::CopiesConsumeIds`.
     #[cfg(feature = "planted")]
     pub(super) fn insert_copy(&mut self, seq: usize, factory: &Factory) {
-        let count = (seq..).find(|&place| self.messages.get(place).is_none()).unwrap_or(seq);
+        let count = (seq..).find(|&index| self.messages.get(index).is_none()).unwrap_or(seq);
         let before = std::mem::replace(&mut self.messages, (factory.messages)());
         self.messages.extend(&*before, 0..seq);
         self.messages.extend(&*before, seq - 1..count);

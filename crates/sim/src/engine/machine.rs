@@ -78,13 +78,13 @@ impl Machine {
         Ok(Machine { factory, protocol, nodes, memories, lines, ctx, stretch })
     }
 
-    /// The real duration of the timer `ctx.timers[place]`: the duration `after` that the handler asked for, times the
+    /// The real duration of the timer `ctx.timers[index]`: the duration `after` that the handler asked for, times the
     /// timer's `stretch` factor, if it has one.
-    pub(super) fn stretched(&self, ctx: &AnyCtx, place: usize, after: Ns) -> Ns {
+    pub(super) fn stretched(&self, ctx: &AnyCtx, index: usize, after: Ns) -> Ns {
         if self.stretch.is_empty() {
             return after;
         }
-        let name = self.protocol.timer_name(ctx.timers.at(place));
+        let name = self.protocol.timer_name(ctx.timers.at(index));
         let found = self.stretch.iter().find(|(other, _)| *other == name);
         found.map_or(after, |&(_, factor)| Ns(after.0.saturating_mul(factor)))
     }
@@ -122,8 +122,8 @@ impl Machine {
         })
     }
 
-    pub(super) fn typed_call(&self, index: usize, place: usize, scenario: &Scenario) -> Option<TypedCall> {
-        let call = self.lines.get(index)?.calls.get(place)?;
+    pub(super) fn typed_call(&self, index: usize, position: usize, scenario: &Scenario) -> Option<TypedCall> {
+        let call = self.lines.get(index)?.calls.get(position)?;
         let answer = call.ret.as_deref().map(|ret| self.answer(&call.op, ret, scenario));
         Some(TypedCall { request: self.protocol.typed_request(&*call.op), answer })
     }
@@ -179,7 +179,7 @@ impl Machine {
         let Memories { nodes: all, monitors } = &mut self.memories;
         let is_up = |index: usize| all[index].state().is_some();
         let environment = Environment { nodes: self.nodes, plan, now, is_up: &is_up };
-        let asked = op.map(|place| &*self.lines[index].calls[place as usize].op as _);
+        let asked = op.map(|position| &*self.lines[index].calls[position as usize].op as _);
         let (state, stable) = (all[index].state(), all[index].stable());
         let seen = AnySeen { event, at: now.0, asked, state, stable, is_byzantine };
         let mut report = Report { event, environment, violations, outcomes, is_unsigned: false };
@@ -187,7 +187,7 @@ impl Machine {
     }
 
     pub(super) fn monitor_names(&self) -> Vec<&'static str> {
-        (0..).map_while(|place| self.memories.monitors.name(place)).collect()
+        (0..).map_while(|index| self.memories.monitors.name(index)).collect()
     }
 
     /// Parses an operation and adds it to the client's calls. Returns false if it does not parse.
@@ -226,16 +226,16 @@ impl Machine {
     }
 
     pub(super) fn in_words(&self, ctx: &AnyCtx) -> Vec<EffectInWords> {
-        let timer = |place| self.protocol.describe_timer(ctx.timers.at(place));
+        let timer = |index| self.protocol.describe_timer(ctx.timers.at(index));
         let in_words = ctx.effects.iter().map(|effect| match *effect {
             Effect::Persist => Effect::Persist,
             Effect::Send { to, msg } => {
                 Effect::Send { to, msg: self.protocol.describe(ctx.messages.at(msg)).label }
             }
-            Effect::SetTimer { timer: place, after } => {
-                Effect::SetTimer { timer: timer(place), after: self.stretched(ctx, place, after) }
+            Effect::SetTimer { timer: index, after } => {
+                Effect::SetTimer { timer: timer(index), after: self.stretched(ctx, index, after) }
             }
-            Effect::Cancel(place) => Effect::Cancel(timer(place)),
+            Effect::Cancel(index) => Effect::Cancel(timer(index)),
             Effect::Reply { op, ref ret } => Effect::Reply { op, ret: ret.to_string() },
             Effect::Note(ref note) => Effect::Note(note.clone()),
         });
@@ -243,15 +243,20 @@ impl Machine {
     }
 
     /// The texts of a call and its answer. If `is_spoken`, both use the alternate format `{:#}`.
-    pub(super) fn op(&self, index: usize, place: usize, is_spoken: bool) -> Option<(String, Option<String>)> {
-        let call = self.lines.get(index)?.calls.get(place)?;
+    pub(super) fn op(
+        &self,
+        index: usize,
+        position: usize,
+        is_spoken: bool,
+    ) -> Option<(String, Option<String>)> {
+        let call = self.lines.get(index)?.calls.get(position)?;
         let words = |it: &dyn std::fmt::Display| if is_spoken { format!("{it:#}") } else { it.to_string() };
         Some((words(&call.op), call.ret.as_ref().map(|ret| words(ret))))
     }
 
     pub(super) fn hash_message(&self, index: usize, form: Form, hasher: &mut dyn Hasher) {
-        let (column, place) = self.lines[index].find(form);
-        column.hash_at(place, hasher);
+        let (column, position) = self.lines[index].find(form);
+        column.hash_at(position, hasher);
     }
 }
 
@@ -269,8 +274,8 @@ fn handler<'a>(
             msg.map(|msg| AnyEvent::Message { from: id.node, msg })
         }
         Cause::Timer(seq) => lines[index].timer(seq).map(AnyEvent::Timer),
-        Cause::Op(place) => {
-            let Call { id, op, at, .. } = &lines[index].calls[place as usize];
+        Cause::Op(position) => {
+            let Call { id, op, at, .. } = &lines[index].calls[position as usize];
             Some(AnyEvent::Op { id: *id, op: &**op, at: *at })
         }
         Cause::Start | Cause::Entry(_) | Cause::Chance | Cause::Local | Cause::Write(_) => None,

@@ -161,8 +161,8 @@ impl Engine {
     fn enqueue(&mut self, key: Key) {
         let is_flawed = self.flaw == Some(crate::planted::Flaw::TiesByInsertion);
         self.counter += u64::from(is_flawed);
-        let place = self.counter;
-        self.queue.push((key.instant(), place, key));
+        let index = self.counter;
+        self.queue.push((key.instant(), index, key));
     }
 
     /// The queued keys, in no particular order.
@@ -187,8 +187,8 @@ impl Engine {
         factory: &'static Factory,
     ) -> Result<Box<Engine>, BadScenario> {
         if flaw == crate::planted::Flaw::EntriesByPosition {
-            for (entry, place) in scenario.script.iter_mut().zip(1..) {
-                entry.id = crate::ids::EntryId(place);
+            for (entry, index) in scenario.script.iter_mut().zip(1..) {
+                entry.id = crate::ids::EntryId(index);
             }
         }
         let mut engine = Engine::start(scenario, factory)?;
@@ -266,8 +266,8 @@ impl Activation {
         setting.crash_after = plan.crash_inside(self.event).map(|(after, _)| after);
         setting.is_disk_slow = plan.disk(self.event.node, self.at).is_some();
         // A step that resumes after a disk write sees the time and input that it began with.
-        if let Cause::Write(place) = self.cause
-            && let Some(step) = lane.events.get(lane.writes[place as usize].step as usize - 1)
+        if let Cause::Write(index) = self.cause
+            && let Some(step) = lane.events.get(lane.writes[index as usize].step as usize - 1)
         {
             (self.at, self.cause, self.number) = (step.key.instant(), step.cause, step.activation);
         }

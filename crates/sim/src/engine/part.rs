@@ -28,12 +28,12 @@ impl Part {
         let write = counted().find(|&((_, effect), number)| {
             setting.is_disk_slow && number >= first && matches!(effect, Effect::Persist)
         });
-        let write = write.map(|((place, _), number)| (place, number));
+        let write = write.map(|((index, _), number)| (index, number));
         let crash = setting.crash_after.map(|after| done.unwrap_or(0).saturating_add(after));
-        let begin = done.and_then(|done| counted().nth(done as usize)).map_or(0, |((place, _), _)| place);
+        let begin = done.and_then(|done| counted().nth(done as usize)).map_or(0, |((index, _), _)| index);
         Part {
             from: begin,
-            to: write.map_or(usize::MAX, |(place, _)| place),
+            to: write.map_or(usize::MAX, |(index, _)| index),
             stops_after: write.map(|(_, number)| number).into_iter().chain(crash).min(),
             waits_for: write.map(|(_, number)| number).filter(|_| crash.is_none()),
         }

@@ -29,7 +29,7 @@ impl Engine {
             event,
             now: key.instant(),
             plan: &self.plan,
-            op: if let Cause::Op(place) = cause { Some(place) } else { None },
+            op: if let Cause::Op(position) = cause { Some(position) } else { None },
             is_byzantine: self.plan.has_lied(node, key.instant()),
         };
         let known = self.trace.violations.len();

@@ -93,11 +93,11 @@ impl Engine {
             match event.cause {
                 Cause::Message(id) => {
                     let sender = self.trace.nodes.index(id.node).unwrap_or(index);
-                    let (column, place) = self.machine.lines[sender].find(id.into());
-                    column.read_at(place, reader);
+                    let (column, position) = self.machine.lines[sender].find(id.into());
+                    column.read_at(position, reader);
                 }
-                Cause::Op(place) => {
-                    let call = &self.machine.lines[index].calls[place as usize];
+                Cause::Op(position) => {
+                    let call = &self.machine.lines[index].calls[position as usize];
                     reader.write_usize(Arc::strong_count(&call.op));
                 }
                 _ => {}
@@ -229,25 +229,28 @@ impl Playback {
     /// If `now` is at most one event away from the playhead, updates the nodes' event counts without a search, and
     /// returns true.
     fn count_nearby(&mut self, trace: &Trace, now: Key) -> bool {
-        let has_happened = |place: usize| {
-            let event = trace.order.get(place).and_then(|&event| trace.event(event));
+        let has_happened = |position: usize| {
+            let event = trace.order.get(position).and_then(|&event| trace.event(event));
             event.is_some_and(|event| event.key <= now)
         };
-        let (place, is_forward) = match self.position {
+        let (position, is_forward) = match self.position {
             next if has_happened(next) => (next, true),
             0 => return true,
             next if has_happened(next - 1) => return true,
             next => (next - 1, false),
         };
-        let is_last =
-            if is_forward { !has_happened(place + 1) } else { place == 0 || has_happened(place - 1) };
-        let moved = trace.order.get(place).filter(|_| is_last);
+        let is_last = if is_forward {
+            !has_happened(position + 1)
+        } else {
+            position == 0 || has_happened(position - 1)
+        };
+        let moved = trace.order.get(position).filter(|_| is_last);
         let Some((event, index)) = moved.and_then(|event| Some((event, trace.nodes.index(event.node)?)))
         else {
             return false;
         };
         self.counts[index] = event.index - u32::from(!is_forward);
-        self.position = place + usize::from(is_forward);
+        self.position = position + usize::from(is_forward);
         true
     }
 

@@ -188,7 +188,7 @@ impl Engine {
     /// Copies a node's first `count` events from `old`, with their messages, timers and calls.
     fn take_over(&mut self, old: &Engine, index: usize, count: u32) {
         let lane = &old.trace.lanes[index];
-        let last = count.checked_sub(1).map(|place| lane.events[place as usize]);
+        let last = count.checked_sub(1).map(|position| lane.events[position as usize]);
         let (sent, timers, activations) = last
             .map_or((0, 0, 0), |last| (last.sent as usize, last.timers as usize, last.activation as usize));
         let called = lane.ops.partition_point(|op| op.invoked <= count);
@@ -197,10 +197,10 @@ impl Engine {
         self.machine.lines[index].take_over(&old.machine.lines[index], extent);
         self.checkpoints[index] = head(&old.checkpoints[index], checkpoints);
         let mut ops = head(&lane.ops, called);
-        for (place, op) in ops.iter_mut().enumerate() {
+        for (position, op) in ops.iter_mut().enumerate() {
             if op.returned.is_some_and(|event| event > count) {
                 op.returned = None;
-                self.machine.lines[index].calls[place].ret = None;
+                self.machine.lines[index].calls[position].ret = None;
             }
         }
         let copies: Map<_, _> =

@@ -130,22 +130,22 @@ impl Session for Engine {
     }
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
-        let (index, place) = self.find_call(id)?;
+        let (index, position) = self.find_call(id)?;
         if self.scenario.features().speaks_calls {
-            self.spoken_call(index, place)
+            self.spoken_call(index, position)
         } else {
-            self.machine.op(index, place, false)
+            self.machine.op(index, position, false)
         }
     }
 
     fn call_words(&self, id: OpId) -> Option<(String, Option<String>)> {
-        let (index, place) = self.find_call(id)?;
-        self.named_call(index, place)
+        let (index, position) = self.find_call(id)?;
+        self.named_call(index, position)
     }
 
     fn typed_call(&self, id: OpId) -> Option<TypedCall> {
-        let (index, place) = self.find_call(id)?;
-        self.machine.typed_call(index, place, self.scenario())
+        let (index, position) = self.find_call(id)?;
+        self.machine.typed_call(index, position, self.scenario())
     }
 
     fn hash_of(&self, event: EventId) -> [u8; 32] {
@@ -310,7 +310,7 @@ impl Simulation for Engine {
 }
 
 impl Engine {
-    /// The index of a call's client, and the call's place among that client's calls.
+    /// The index of a call's client, and the call's index among that client's calls.
     fn find_call(&self, id: OpId) -> Option<(usize, usize)> {
         let index = self.trace.nodes.index(id.client)?;
         let ops = &self.trace.lanes[index].ops;
@@ -320,8 +320,8 @@ impl Engine {
             OpSource::Workload(n) => (n as usize + self.plan.ops.len()).min(ops.len()),
             OpSource::Entry(_) => ops.len(),
         };
-        let place = ops[..end].iter().rposition(|op| op.id == id)?;
-        Some((index, place))
+        let position = ops[..end].iter().rposition(|op| op.id == id)?;
+        Some((index, position))
     }
 
     /// The messages in flight at `now`. The candidates are those that were in flight at the previous entry of the
@@ -431,18 +431,18 @@ impl Engine {
         self.trace.vector(event).hash(hasher);
         let Some(index) = self.trace.nodes.index(event.node) else { return };
         for seq in self.trace.sends(event) {
-            let place = seq as usize - 1;
-            self.trace.lanes[index].messages[place].to.hash(hasher);
+            let position = seq as usize - 1;
+            self.trace.lanes[index].messages[position].to.hash(hasher);
             self.machine.hash_message(index, Form { seq, copy: 1 }, hasher);
             #[cfg(feature = "planted")]
             if self.flaw == Some(crate::planted::Flaw::FateInSend) {
-                self.trace.lanes[index].messages[place].fate.kind.hash(hasher);
+                self.trace.lanes[index].messages[position].fate.kind.hash(hasher);
             }
         }
         for seq in self.trace.timers_set(event) {
-            let place = seq as usize - 1;
-            self.trace.lanes[index].timers[place].deadline.hash(hasher);
-            self.machine.lines[index].timers.hash_at(place, hasher);
+            let position = seq as usize - 1;
+            self.trace.lanes[index].timers[position].deadline.hash(hasher);
+            self.machine.lines[index].timers.hash_at(position, hasher);
         }
     }
 }

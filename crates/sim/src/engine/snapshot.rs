@@ -68,10 +68,10 @@ impl Snapshots {
         self.next = snapshot.count + self.every;
         self.taken.push(Rc::new(snapshot));
         if self.taken.len() >= MAX_SNAPSHOTS {
-            let mut place = 0;
+            let mut index = 0;
             self.taken.retain(|_| {
-                place += 1;
-                place % 2 == 0
+                index += 1;
+                index % 2 == 0
             });
             self.every *= 2;
         }

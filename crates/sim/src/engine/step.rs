@@ -100,8 +100,8 @@ impl Engine {
         }
         let backlog = std::mem::take(&mut live.backlog);
         self.record(key, index, EventKind::Resume, Cause::of(entry));
-        for (waiting, place) in backlog.into_iter().zip(1..) {
-            let later = self.put_off(waiting, index, (key.at + Ns(place), 0));
+        for (waiting, position) in backlog.into_iter().zip(1..) {
+            let later = self.put_off(waiting, index, (key.at + Ns(position), 0));
             self.enqueue(later);
         }
     }
@@ -135,11 +135,11 @@ impl Engine {
             return;
         }
         live.busy = Ns::ZERO;
-        if let Some(place) = self.open_write(index) {
+        if let Some(position) = self.open_write(index) {
             let event = self.next_index(index);
-            let write = &mut self.trace.lanes[index].writes[place];
+            let write = &mut self.trace.lanes[index].writes[position];
             (write.over, write.is_done) = (event, true);
-            self.activate(key, node, index, EventKind::Written, Cause::Write(place as u32));
+            self.activate(key, node, index, EventKind::Written, Cause::Write(position as u32));
         } else if self.nodes[index].backlog.is_empty() {
             return;
         } else {
@@ -194,11 +194,11 @@ impl Engine {
 
     fn fire(&mut self, key: Key, node: NodeId, index: usize) {
         let seq = key.id()[0];
-        let Some(place) = self.nodes[index].timers.iter().position(|&set| set == seq) else { return };
+        let Some(position) = self.nodes[index].timers.iter().position(|&set| set == seq) else { return };
         if self.must_wait(key, index) {
             return;
         }
-        self.nodes[index].timers.remove(place);
+        self.nodes[index].timers.remove(position);
         let event = self.next_index(index);
         let timer = &mut self.trace.lanes[index].timers[seq as usize - 1];
         timer.over = event;
@@ -239,9 +239,9 @@ impl Engine {
         }
         let invoked = self.next_index(index);
         let ops = &mut self.trace.lanes[index].ops;
-        let place = ops.len() as u32;
+        let position = ops.len() as u32;
         ops.push(OpRecord { id, invoked, returned: None });
-        self.activate(key, client, index, EventKind::Op, Cause::Op(place));
+        self.activate(key, client, index, EventKind::Op, Cause::Op(position));
     }
 
     fn ask_later_if_closed(&mut self, client: NodeId, now: Ns) {
@@ -317,8 +317,8 @@ impl Engine {
     }
 
     fn carry_out(&mut self, key: Key, me: NodeId, index: usize, event: u32) {
-        for place in 0..self.machine.ctx.effects.len() {
-            match self.machine.ctx.effects[place] {
+        for position in 0..self.machine.ctx.effects.len() {
+            match self.machine.ctx.effects[position] {
                 Effect::Send { to, .. } => self.send(key, me, index, event, to),
                 Effect::SetTimer { timer, after } => {
                     let after = self.machine.stretched(&self.machine.ctx, timer, after);
@@ -340,7 +340,8 @@ impl Engine {
     /// Starts a write to a slow disk. The node is busy until it completes.
     fn write(&mut self, key: Key, me: NodeId, index: usize, event: u32, cause: Cause) {
         let lane = &mut self.trace.lanes[index];
-        let step = if let Cause::Write(place) = cause { lane.writes[place as usize].step } else { event };
+        let step =
+            if let Cause::Write(position) = cause { lane.writes[position as usize].step } else { event };
         lane.writes.push(WriteRecord { step, event, over: 0, is_done: false });
         let number = lane.writes.iter().rev().take_while(|write| write.step == step).count() as u32;
         let draw = self.chance.write(me, lane.events[step as usize - 1].activation, number);
@@ -429,17 +430,17 @@ impl Engine {
         });
     }
 
-    /// Cancels the active timer, if any, whose value equals `ctx.timers[place]`.
-    fn unset(&mut self, index: usize, event: u32, place: usize) {
-        let (timer, line) = (self.machine.ctx.timers.at(place), &self.machine.lines[index]);
+    /// Cancels the active timer, if any, whose value equals `ctx.timers[index]`.
+    fn unset(&mut self, index: usize, event: u32, position: usize) {
+        let (timer, line) = (self.machine.ctx.timers.at(position), &self.machine.lines[index]);
         let set = &mut self.nodes[index].timers;
         if let Some(found) = set.iter().position(|&seq| line.timers.is_at(seq as usize - 1, timer)) {
             self.trace.lanes[index].timers[set.remove(found) as usize - 1].over = event;
         }
     }
 
-    fn reply(&mut self, index: usize, event: u32, place: usize, now: Ns) {
-        let op = &mut self.trace.lanes[index].ops[place];
+    fn reply(&mut self, index: usize, event: u32, position: usize, now: Ns) {
+        let op = &mut self.trace.lanes[index].ops[position];
         op.returned = Some(event);
         let id = op.id;
         if let OpSource::Workload(_) = id.source {

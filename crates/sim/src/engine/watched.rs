@@ -54,8 +54,8 @@ impl Engine {
         else {
             return;
         };
-        if let Cause::Op(place) = record.cause {
-            let id = self.machine.lines[index].calls[place as usize].id;
+        if let Cause::Op(position) = record.cause {
+            let id = self.machine.lines[index].calls[position as usize].id;
             let written = match id.source {
                 OpSource::Entry(entry) => self.plan.ops.get(&entry).map(|op| OpOrigin::Script(&op.text)),
                 OpSource::Workload(number) => {

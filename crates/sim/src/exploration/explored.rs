@@ -58,8 +58,8 @@ pub type Names<'a> = dyn Fn(NodeId) -> NodeId + 'a;
 pub fn permuted<T: Clone>(list: &[T], first: u16, names: &Names<'_>) -> Vec<T> {
     let mut permuted = list.to_vec();
     for (number, item) in (first..).zip(list) {
-        let place = usize::from(names(NodeId::server(number)).number().saturating_sub(first));
-        if let Some(there) = permuted.get_mut(place) {
+        let index = usize::from(names(NodeId::server(number)).number().saturating_sub(first));
+        if let Some(there) = permuted.get_mut(index) {
             *there = item.clone();
         }
     }
@@ -68,8 +68,8 @@ pub fn permuted<T: Clone>(list: &[T], first: u16, names: &Names<'_>) -> Vec<T> {
 
 /// Applies a renaming to a mask with one bit per server, starting at server `first`.
 pub fn permuted_bits(bits: u32, first: u16, names: &Names<'_>) -> u32 {
-    let of = |place: u16| names(NodeId::server(first + place)).number().saturating_sub(first);
-    (0..32).filter(|place| bits >> place & 1 == 1).map(|place| 1 << of(place)).sum()
+    let of = |index: u16| names(NodeId::server(first + index)).number().saturating_sub(first);
+    (0..32).filter(|index| bits >> index & 1 == 1).map(|index| 1 << of(index)).sum()
 }
 
 /// A numeric setting of a model: its name, help text and default value.

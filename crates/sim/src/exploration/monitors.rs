@@ -94,11 +94,11 @@ impl<P: Explored> Monitor<P> for Watch {
 
     fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
         let (protocol, node) = (seen.protocol, seen.event.node);
-        let Some((place, known)) = self.last_seen(protocol, node, report.nodes()) else { return };
+        let Some((index, known)) = self.last_seen(protocol, node, report.nodes()) else { return };
         let known = cast::<Local<P>>(known);
         if known.state.as_ref() != seen.state || known.stable != *seen.stable {
             let local = erase_local(Local::<P>::observed(seen.state, seen.stable));
-            self.update(protocol, place, local, report);
+            self.update(protocol, index, local, report);
         }
     }
 }
@@ -128,12 +128,12 @@ impl Watch {
         if self.nodes.is_empty() {
             self.nodes.extend(names.iter().map(|node| (protocol.before_start(node), None)));
         }
-        names.index(node).map(|place| (place, &*self.nodes[place].0))
+        names.index(node).map(|index| (index, &*self.nodes[index].0))
     }
 
     fn world(&self, names: Nodes, without: &[usize]) -> AnyWorld<'_> {
-        let nodes = self.nodes.iter().enumerate().filter(|(place, _)| !without.contains(place));
-        let nodes = nodes.map(|(place, (local, _))| (names.at(place), &**local)).collect();
+        let nodes = self.nodes.iter().enumerate().filter(|(index, _)| !without.contains(index));
+        let nodes = nodes.map(|(index, (local, _))| (names.at(index), &**local)).collect();
         AnyWorld { nodes, milestones: self.milestones.reached.keys().collect() }
     }
 
@@ -147,8 +147,8 @@ impl Watch {
         let holds = |without: &[usize]| protocol.check_state(self.property, &self.world(names, without));
         let mut broken = holds(&[]).err()?;
         let mut without = Vec::new();
-        for place in (0..names.len()).rev().filter(|&place| place != changed) {
-            without.push(place);
+        for index in (0..names.len()).rev().filter(|&index| index != changed) {
+            without.push(index);
             match holds(&without) {
                 Err(still) => broken = still,
                 Ok(()) => {
@@ -156,23 +156,23 @@ impl Watch {
                 }
             }
         }
-        let needed = self.nodes.iter().enumerate().filter(|(place, _)| !without.contains(place));
+        let needed = self.nodes.iter().enumerate().filter(|(index, _)| !without.contains(index));
         Some((broken, needed.filter_map(|(_, (_, since))| *since).collect()))
     }
 
-    /// Stores the new state of the node at `place`, and reports any violations.
-    fn update(&mut self, protocol: &dyn Properties, place: usize, local: AnyLocal, report: &mut Report<'_>) {
+    /// Stores the new state of the node at `index`, and reports any violations.
+    fn update(&mut self, protocol: &dyn Properties, index: usize, local: AnyLocal, report: &mut Report<'_>) {
         let (names, event) = (report.nodes(), report.event);
         let mut reached = protocol.reached(event.node, &*local);
         reached.retain(|milestone| !self.milestones.reached.contains_key(milestone));
         let before = self.checks_steps.then(|| self.clone());
-        self.nodes[place] = (local, Some(event));
+        self.nodes[index] = (local, Some(event));
         for milestone in reached {
             if let Some((text, other)) = self.milestones.add(self.property, milestone, event) {
                 report.violated(text, [other]);
             }
         }
-        let mut found = if self.checks_states { self.broken(protocol, names, place) } else { None };
+        let mut found = if self.checks_states { self.broken(protocol, names, index) } else { None };
         if let Some(before) = before.filter(|_| found.is_none()) {
             let step = protocol.check_step(&before.world(names, &[]), &self.world(names, &[]));
             let broken = step.err().filter(|broken| broken.property == self.property);

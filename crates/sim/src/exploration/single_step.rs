@@ -25,12 +25,12 @@ pub struct Answers {
 
 impl Answers {
     pub(crate) fn next(&mut self, bound: u64) -> u64 {
-        let place = self.bounds.len();
+        let index = self.bounds.len();
         self.bounds.push(bound.max(1));
-        if place == self.given.len() {
+        if index == self.given.len() {
             self.given.push(0);
         }
-        self.given[place]
+        self.given[index]
     }
 
     pub fn given(&self) -> &[u64] {
@@ -45,9 +45,9 @@ impl Answers {
     /// The next combination of answers in lexicographic order; `None` after the last.
     pub fn following(&self) -> Option<Answers> {
         let asked = self.bounds.len();
-        let place = (0..asked).rev().find(|&place| self.given[place] + 1 < self.bounds[place])?;
-        let mut given = self.given[..=place].to_vec();
-        given[place] += 1;
+        let index = (0..asked).rev().find(|&index| self.given[index] + 1 < self.bounds[index])?;
+        let mut given = self.given[..=index].to_vec();
+        given[index] += 1;
         Some(Answers { given, bounds: Vec::new() })
     }
 }
@@ -112,7 +112,7 @@ impl<P: Protocol> Local<P> {
     }
 
     fn due_of(&self, timer: &P::Timer) -> Ns {
-        due_at(&self.due, place_of(&self.timers, timer))
+        due_at(&self.due, index_of(&self.timers, timer))
     }
 
     fn set(&mut self, timer: &P::Timer, after: Ns) {
@@ -122,9 +122,9 @@ impl<P: Protocol> Local<P> {
     }
 
     fn unset(&mut self, timer: &P::Timer) {
-        if let Some(place) = place_of(&self.timers, timer) {
-            self.timers.remove(place);
-            remove_due(&mut self.due, place);
+        if let Some(index) = index_of(&self.timers, timer) {
+            self.timers.remove(index);
+            remove_due(&mut self.due, index);
         }
     }
 
@@ -135,13 +135,13 @@ impl<P: Protocol> Local<P> {
     }
 }
 
-fn place_of<T: PartialEq>(timers: &[T], timer: &T) -> Option<usize> {
-    let mut place = 0;
-    while place < timers.len() {
-        if timers[place] == *timer {
-            return Some(place);
+fn index_of<T: PartialEq>(timers: &[T], timer: &T) -> Option<usize> {
+    let mut index = 0;
+    while index < timers.len() {
+        if timers[index] == *timer {
+            return Some(index);
         }
-        place += 1;
+        index += 1;
     }
     None
 }
@@ -162,14 +162,14 @@ fn push_due(due: &mut Vec<Ns>, after: Ns, clock: Ns, ticks: Option<Ns>, is_synch
     }
 }
 
-fn remove_due(due: &mut Vec<Ns>, place: usize) {
-    if place < due.len() {
-        due.remove(place);
+fn remove_due(due: &mut Vec<Ns>, index: usize) {
+    if index < due.len() {
+        due.remove(index);
     }
 }
 
-fn due_at(due: &[Ns], place: Option<usize>) -> Ns {
-    place.and_then(|place| due.get(place).copied()).unwrap_or_default()
+fn due_at(due: &[Ns], index: Option<usize>) -> Ns {
+    index.and_then(|index| due.get(index).copied()).unwrap_or_default()
 }
 
 // Written by hand, because derives would require the same traits of `P`.
@@ -194,8 +194,8 @@ impl<P: Protocol> PartialEq for Local<P> {
             return false;
         }
         for timer in &self.timers {
-            let place = place_of(&other.timers, timer);
-            if place.is_none() || self.due_of(timer) != due_at(&other.due, place) {
+            let index = index_of(&other.timers, timer);
+            if index.is_none() || self.due_of(timer) != due_at(&other.due, index) {
                 return false;
             }
         }

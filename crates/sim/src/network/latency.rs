@@ -43,8 +43,8 @@ impl Latency {
                 (min.0 as f64 * libm::exp(exponent)).min(MAX_SAMPLE_NS) as u64
             }
             Latency::Empirical(measured) => {
-                let place = below(&mut draw, measured.len() as u64) as usize;
-                measured.get(place).map_or(0, |span| span.0)
+                let index = below(&mut draw, measured.len() as u64) as usize;
+                measured.get(index).map_or(0, |span| span.0)
             }
         };
         Ns(ns.max(1))

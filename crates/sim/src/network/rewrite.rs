@@ -49,7 +49,7 @@ impl Rewrites for Rewriter<'_> {
             Lie::Noise(draw) => self.alter(from, to, draw),
             Lie::Before => {
                 let before = self.before.iter().rposition(|message| message.to == self.to);
-                let before = before.map(|place| Form { seq: place as u32 + 1, copy: 1 });
+                let before = before.map(|index| Form { seq: index as u32 + 1, copy: 1 });
                 before.is_some_and(|before| self.machine.repeat_form(self.index, before, to))
             }
             Lie::Same => self.machine.repeat_form(self.index, from, to),
@@ -101,8 +101,8 @@ impl ByzantineSpan {
         let is_now = self.from <= at && at < self.until && self.to.is_none_or(|only| only == to);
         let second_half = || {
             let others = servers - u16::from(!me.is_client() && me.number() < servers);
-            let place = to.number() - u16::from(!me.is_client() && me.number() < to.number());
-            !to.is_client() && place >= others - others / 2
+            let index = to.number() - u16::from(!me.is_client() && me.number() < to.number());
+            !to.is_client() && index >= others - others / 2
         };
         is_now && (self.how != How::Equivocate || self.to.is_some() || second_half())
     }

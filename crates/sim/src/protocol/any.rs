@@ -29,43 +29,43 @@ pub(crate) fn shared<T: Text>(value: T) -> Arc<dyn Text> {
 
 /// A type-erased `Vec` of messages or timers. Boxing each item instead would take 10 % more memory.
 pub(crate) trait Column: Any + Send + Sync {
-    fn get(&self, place: usize) -> Option<&dyn Any>;
+    fn get(&self, index: usize) -> Option<&dyn Any>;
     fn push_copy(&mut self, value: &dyn Any);
-    /// Overwrites the value at `place`, or appends if `place` is past the end.
-    fn put_copy(&mut self, place: usize, value: &dyn Any);
-    fn is_at(&self, place: usize, value: &dyn Any) -> bool;
-    fn hash_at(&self, place: usize, hasher: &mut dyn Hasher);
+    /// Overwrites the value at `index`, or appends if `index` is past the end.
+    fn put_copy(&mut self, index: usize, value: &dyn Any);
+    fn is_at(&self, index: usize, value: &dyn Any) -> bool;
+    fn hash_at(&self, index: usize, hasher: &mut dyn Hasher);
     /// Like `hash_at`, but without a virtual call for each field. Used for prefetching.
-    fn read_at(&self, place: usize, reader: &mut Reader);
+    fn read_at(&self, index: usize, reader: &mut Reader);
     fn clear(&mut self);
 }
 
 impl<T: Any + Clone + Eq + Hash + Send + Sync> Column for Vec<T> {
-    fn get(&self, place: usize) -> Option<&dyn Any> {
-        if place < self.len() { Some(&self.as_slice()[place]) } else { None }
+    fn get(&self, index: usize) -> Option<&dyn Any> {
+        if index < self.len() { Some(&self.as_slice()[index]) } else { None }
     }
 
     fn push_copy(&mut self, value: &dyn Any) {
         push(self, cast::<T>(value).clone());
     }
 
-    fn put_copy(&mut self, place: usize, value: &dyn Any) {
-        match self.get_mut(place) {
+    fn put_copy(&mut self, index: usize, value: &dyn Any) {
+        match self.get_mut(index) {
             Some(old) => old.clone_from(cast(value)),
             None => self.push_copy(value),
         }
     }
 
-    fn is_at(&self, place: usize, value: &dyn Any) -> bool {
-        self.as_slice()[place] == *cast::<T>(value)
+    fn is_at(&self, index: usize, value: &dyn Any) -> bool {
+        self.as_slice()[index] == *cast::<T>(value)
     }
 
-    fn hash_at(&self, place: usize, mut hasher: &mut dyn Hasher) {
-        self.as_slice()[place].hash(&mut hasher);
+    fn hash_at(&self, index: usize, mut hasher: &mut dyn Hasher) {
+        self.as_slice()[index].hash(&mut hasher);
     }
 
-    fn read_at(&self, place: usize, reader: &mut Reader) {
-        self.as_slice()[place].hash(reader);
+    fn read_at(&self, index: usize, reader: &mut Reader) {
+        self.as_slice()[index].hash(reader);
     }
 
     fn clear(&mut self) {
@@ -74,12 +74,12 @@ impl<T: Any + Clone + Eq + Hash + Send + Sync> Column for Vec<T> {
 }
 
 impl dyn Column {
-    pub fn at(&self, place: usize) -> &dyn Any {
-        self.get(place).expect("only places of values are handed out")
+    pub fn at(&self, index: usize) -> &dyn Any {
+        self.get(index).expect("only indices of values are handed out")
     }
 
     pub fn extend(&mut self, from: &dyn Column, places: std::ops::Range<usize>) {
-        places.for_each(|place| self.push_copy(from.at(place)));
+        places.for_each(|index| self.push_copy(from.at(index)));
     }
 }
 

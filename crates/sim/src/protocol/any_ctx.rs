@@ -189,14 +189,14 @@ impl AnyCtx {
     }
 
     pub fn typed<P: Protocol>(&self, effect: &AnyEffect) -> EffectOf<P> {
-        let timer = |place: usize| cast::<P::Timer>(self.timers.at(place)).clone();
+        let timer = |index: usize| cast::<P::Timer>(self.timers.at(index)).clone();
         match *effect {
             Effect::Persist => Effect::Persist,
             Effect::Send { to, msg } => {
                 Effect::Send { to, msg: cast::<P::Msg>(self.messages.at(msg)).clone() }
             }
-            Effect::SetTimer { timer: place, after } => Effect::SetTimer { timer: timer(place), after },
-            Effect::Cancel(place) => Effect::Cancel(timer(place)),
+            Effect::SetTimer { timer: index, after } => Effect::SetTimer { timer: timer(index), after },
+            Effect::Cancel(index) => Effect::Cancel(timer(index)),
             Effect::Reply { op, ref ret } => Effect::Reply { op, ret: cast::<P::Ret>(&**ret).clone() },
             Effect::Note(ref note) => Effect::Note(note.clone()),
         }

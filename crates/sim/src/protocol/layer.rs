@@ -274,10 +274,10 @@ fn split(usual: serde_json::Result<Value>, given: Map<String, Value>) -> serde_j
 /// Concatenates two parameter lists, padded to length `N` with empty entries.
 pub const fn joined<const N: usize>(one: &[Meaning], other: &[Meaning]) -> [Meaning; N] {
     let mut all = [("", ""); N];
-    let mut place = 0;
-    while place < one.len() + other.len() {
-        all[place] = if place < one.len() { one[place] } else { other[place - one.len()] };
-        place += 1;
+    let mut index = 0;
+    while index < one.len() + other.len() {
+        all[index] = if index < one.len() { one[index] } else { other[index - one.len()] };
+        index += 1;
     }
     all
 }

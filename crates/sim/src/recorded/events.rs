@@ -135,9 +135,9 @@ impl Recording {
         let order = Order::of(lanes.len(), logged, messages, pause).await?;
         let (mut events, mut words) = (Vec::with_capacity(logged.len()), String::with_capacity(bytes));
         let mut places = vec![0; logged.len()];
-        for (&(event, at), place) in order.events.iter().zip(0..) {
-            pauses::after(place as usize, pause).await;
-            places[event as usize] = place;
+        for (&(event, at), index) in order.events.iter().zip(0..) {
+            pauses::after(index as usize, pause).await;
+            places[event as usize] = index;
             let LoggedEvent { lane, words: logged_words, .. } = logged[event as usize];
             words.push_str(logged_words);
             events.push(Event { lane: lane as u16, at, end: words.len() as u32 });
@@ -250,15 +250,15 @@ impl Recording {
     }
 
     /// The metadata and attributes of the event at this index of the total order.
-    pub(super) fn known(&self, place: usize) -> Option<(&StoredDetail, &str)> {
-        let found = self.details.binary_search_by_key(&place, |known| known.event as usize).ok()?;
+    pub(super) fn known(&self, index: usize) -> Option<(&StoredDetail, &str)> {
+        let found = self.details.binary_search_by_key(&index, |known| known.event as usize).ok()?;
         let from = found.checked_sub(1).map_or(0, |before| self.details[before].end as usize);
         let known = &self.details[found];
         Some((known, self.attributes.get(from..known.end as usize).unwrap_or_default()))
     }
 
-    pub(super) fn words(&self, place: usize) -> &str {
-        let from = place.checked_sub(1).map_or(0, |before| self.events[before].end as usize);
-        self.words.get(from..self.events[place].end as usize).unwrap_or_default()
+    pub(super) fn words(&self, index: usize) -> &str {
+        let from = index.checked_sub(1).map_or(0, |before| self.events[before].end as usize);
+        self.words.get(from..self.events[index].end as usize).unwrap_or_default()
     }
 }

@@ -45,8 +45,8 @@ pub fn reports_error(line: &str) -> bool {
 impl Recording {
     /// The time range from a few events before the first error up to that error.
     pub fn first_error(&self) -> Option<(Ns, Ns)> {
-        let place = (0..self.len()).find(|&place| reports_error(self.words(place)))?;
-        Some((self.events[place.saturating_sub(EVENTS_BEFORE_ERROR)].at, self.events[place].at))
+        let index = (0..self.len()).find(|&index| reports_error(self.words(index)))?;
+        Some((self.events[index.saturating_sub(EVENTS_BEFORE_ERROR)].at, self.events[index].at))
     }
 
     /// The time range of the 12 consecutive events with the most messages among them. `None` if the log is short or has

@@ -44,7 +44,7 @@ impl Order {
             // Keep the file's order if it is causal; otherwise sort by Lamport time.
             let in_file = messages.iter().all(|(from, to)| from < to);
             let events = if in_file { (0..logged.len() as u32).collect() } else { by_level };
-            let events = events.into_iter().zip(1..).map(|(event, place)| (event, Ns(STEP.0 * place)));
+            let events = events.into_iter().zip(1..).map(|(event, index)| (event, Ns(STEP.0 * index)));
             let (moved, shifts) = (vec![0; lanes], Vec::new());
             return Ok(Order { events: events.collect(), is_timed: false, moved, shifts });
         };
@@ -130,7 +130,7 @@ impl Causes {
     fn of(lanes: usize, logged: &[LoggedEvent<'_>], messages: &[Message]) -> Causes {
         let mut last = vec![None; lanes];
         let previous =
-            logged.iter().zip(0..).map(|(event, place)| last[event.lane as usize].replace(place)).collect();
+            logged.iter().zip(0..).map(|(event, index)| last[event.lane as usize].replace(index)).collect();
         let mut incoming = messages.to_vec();
         incoming.sort_unstable_by_key(|&(from, to)| (to, from));
         let begins = begins(logged.len(), incoming.iter().map(|&(_, to)| to));
@@ -213,8 +213,8 @@ impl Causes {
 pub(super) fn begins(owners: usize, list: impl Iterator<Item = u32>) -> Vec<u32> {
     let mut begins = vec![0; owners + 1];
     list.for_each(|owner| begins[owner as usize + 1] += 1);
-    for place in 0..owners {
-        begins[place + 1] += begins[place];
+    for index in 0..owners {
+        begins[index + 1] += begins[index];
     }
     begins
 }

@@ -127,14 +127,14 @@ impl Replay {
     }
 
     /// An event's index in the recording, which has the same order as the trace.
-    fn place(&self, id: EventId) -> Option<usize> {
+    fn index_of(&self, id: EventId) -> Option<usize> {
         let key = self.trace.event(id)?.key;
         self.trace.count_until(key).checked_sub(1)
     }
 
     /// The recording's index of the event that sent a message.
     fn send_event_index(&self, id: MsgId) -> Option<usize> {
-        self.place(EventId { node: id.node, index: self.trace.message(id)?.event })
+        self.index_of(EventId { node: id.node, index: self.trace.message(id)?.event })
     }
 
     fn name(&self, node: NodeId) -> &str {
@@ -364,7 +364,7 @@ impl Session for Replay {
     }
 
     fn words(&self, event: EventId) -> Option<&str> {
-        Some(self.past.recording.words(self.place(event)?))
+        Some(self.past.recording.words(self.index_of(event)?))
     }
 
     fn op(&self, id: OpId) -> Option<(String, Option<String>)> {
@@ -399,16 +399,16 @@ impl Session for Replay {
 
 impl Spans for Replay {
     fn span(&self, event: EventId) -> Option<SpanView<'_>> {
-        let (known, attributes) = self.past.recording.known(self.place(event)?)?;
+        let (known, attributes) = self.past.recording.known(self.index_of(event)?)?;
         let parent = known.parent.map(|parent| self.past.id(parent as usize));
         Some(SpanView { lasted: known.lasted, parent, failed: known.failed, attributes })
     }
 
     fn parts(&self, event: EventId) -> Vec<EventId> {
-        let Some(place) = self.place(event) else { return Vec::new() };
+        let Some(index) = self.index_of(event) else { return Vec::new() };
         let parts = &self.past.parts;
-        let first = parts.partition_point(|&(whole, _)| (whole as usize) < place);
-        let own = parts[first..].iter().take_while(|&&(whole, _)| whole as usize == place);
+        let first = parts.partition_point(|&(whole, _)| (whole as usize) < index);
+        let own = parts[first..].iter().take_while(|&&(whole, _)| whole as usize == index);
         own.map(|&(_, part)| self.past.id(part as usize)).collect()
     }
 }

@@ -104,7 +104,7 @@ fn shorten_name(name: &str) -> String {
         return name;
     }
     let ends =
-        name.char_indices().map(|(place, _)| place).take_while(|&place| place + '…'.len_utf8() <= MAX_NAME);
+        name.char_indices().map(|(index, _)| index).take_while(|&index| index + '…'.len_utf8() <= MAX_NAME);
     format!("{}…", &name[..ends.last().unwrap_or(0)])
 }
 

@@ -37,10 +37,10 @@ impl Recording {
         let begins = begins(self.events.len(), incoming.iter().map(|&(_, to)| to));
         let mut text = String::with_capacity(self.words.len() + 8 * self.events.len());
         text.push_str(if self.is_timed { "time\n" } else { "order\n" });
-        for (place, lane) in self.lanes.iter().enumerate() {
+        for (index, lane) in self.lanes.iter().enumerate() {
             text.push('=');
             push_escaped(&mut text, lane);
-            let own = self.shifts.iter().filter(|shift| usize::from(shift.lane) == place);
+            let own = self.shifts.iter().filter(|shift| usize::from(shift.lane) == index);
             for (number, Shift { from, by, .. }) in own.enumerate() {
                 let _ = write!(text, "{}{}+{}", if number == 0 { "\\|" } else { "," }, from.0, by.0);
             }
@@ -49,7 +49,7 @@ impl Recording {
         let mut before = Ns::ZERO;
         let ends: BTreeMap<u32, Option<u32>> =
             self.spans.iter().map(|&(from, to)| (to.unwrap_or(from), to.map(|to| to - from))).collect();
-        for (event, place) in self.events.iter().zip(0..) {
+        for (event, index) in self.events.iter().zip(0..) {
             // Writing to a string cannot fail.
             let _ = write!(text, "{}", event.lane);
             if self.is_timed {
@@ -57,19 +57,19 @@ impl Recording {
                 before = event.at;
             }
             for (number, &(from, to)) in
-                incoming[begins[place] as usize..begins[place + 1] as usize].iter().enumerate()
+                incoming[begins[index] as usize..begins[index + 1] as usize].iter().enumerate()
             {
                 let _ = write!(text, "{}{}", if number == 0 { '<' } else { ',' }, to - from);
             }
-            if let Some(back) = ends.get(&(place as u32)) {
+            if let Some(back) = ends.get(&(index as u32)) {
                 let _ = write!(text, "|{}", back.map_or(String::new(), |back| back.to_string()));
             }
-            let known = self.known(place);
+            let known = self.known(index);
             if let Some((known, _)) = known {
                 push_known(&mut text, known);
             }
             text.push(' ');
-            push_escaped(&mut text, self.words(place));
+            push_escaped(&mut text, self.words(index));
             if let Some((_, attributes)) = known.filter(|(_, attributes)| !attributes.is_empty()) {
                 text.push_str("\\|");
                 push_escaped(&mut text, attributes);
@@ -132,7 +132,7 @@ impl Recording {
             head.split_once('<').map_or((head, None), |(head, incoming)| (head, Some(incoming)));
         let (lane, after) = head.split_once('+').map_or((head, None), |(lane, after)| (lane, Some(after)));
         let lane = lane.parse().ok().filter(|&lane: &u16| usize::from(lane) < self.lanes.len())?;
-        let place = u32::try_from(self.events.len()).ok()?;
+        let index = u32::try_from(self.events.len()).ok()?;
         let at = match (self.events.last(), after) {
             (before, None) if !self.is_timed => before.map_or(0, |before| before.at.0).checked_add(STEP.0)?,
             (before, Some(after)) if self.is_timed => {
@@ -145,22 +145,22 @@ impl Recording {
         if known.is_some() || attributes.is_some() {
             self.attributes.push_str(&unescape(attributes.unwrap_or_default()));
             let end = u32::try_from(self.attributes.len()).ok()?;
-            let known = read_known(known.unwrap_or_default(), place)?;
+            let known = read_known(known.unwrap_or_default(), index)?;
             known.lasted.is_none_or(|_| self.is_timed).then_some(())?;
             self.details.push(StoredDetail { end, ..known });
         }
         for back in incoming.into_iter().flat_map(|incoming| incoming.split(',')) {
-            let from = place.checked_sub(back.parse().ok().filter(|&back: &u32| back > 0)?)?;
-            self.messages.push((from, place));
+            let from = index.checked_sub(back.parse().ok().filter(|&back: &u32| back > 0)?)?;
+            self.messages.push((from, index));
         }
         match span {
             None => {}
-            Some("") => self.spans.push((place, None)),
+            Some("") => self.spans.push((index, None)),
             Some(back) => {
                 let back = back.parse().ok().filter(|&back: &u32| back > 0)?;
-                let from = place.checked_sub(back)?;
+                let from = index.checked_sub(back)?;
                 self.events.get(from as usize).filter(|event| event.lane == lane)?;
-                self.spans.push((from, Some(place)));
+                self.spans.push((from, Some(index)));
             }
         }
         self.words.push_str(&unescape(words));
@@ -207,9 +207,9 @@ fn read_known(text: &str, event: u32) -> Option<StoredDetail> {
 /// Splits text from attributes at the first `\|` whose backslash is not itself escaped.
 fn split_attributes(text: &str) -> (&str, Option<&str>) {
     let mut escaped = false;
-    for (place, c) in text.char_indices() {
+    for (index, c) in text.char_indices() {
         if escaped && c == '|' {
-            return (&text[..place - 1], Some(&text[place + 1..]));
+            return (&text[..index - 1], Some(&text[index + 1..]));
         }
         escaped = c == '\\' && !escaped;
     }

@@ -78,11 +78,11 @@ impl Narration {
 
     /// Finds the stop at a moment, or adds it.
     fn stop_mut(&mut self, at: Key) -> &mut DemoStop {
-        let place = self.stops.partition_point(|stop| stop.at < at);
-        if self.stops.get(place).is_none_or(|stop| stop.at != at) {
-            self.stops.insert(place, DemoStop { at, note: String::new(), question: String::new() });
+        let index = self.stops.partition_point(|stop| stop.at < at);
+        if self.stops.get(index).is_none_or(|stop| stop.at != at) {
+            self.stops.insert(index, DemoStop { at, note: String::new(), question: String::new() });
         }
-        &mut self.stops[place]
+        &mut self.stops[index]
     }
 }
 

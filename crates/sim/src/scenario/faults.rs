@@ -104,9 +104,9 @@ impl Fault {
     }
 }
 
-/// The time at which the script ends `faults[place]`, if it does.
-fn last_moment(scenario: &Scenario, place: u64) -> Option<Ns> {
-    let ends = |entry: &&Entry| matches!(entry.action, Action::EndFaults { fault } if fault.is_none_or(|number| u64::from(number) == place + 1));
+/// The time at which the script ends `faults[index]`, if it does.
+fn last_moment(scenario: &Scenario, index: u64) -> Option<Ns> {
+    let ends = |entry: &&Entry| matches!(entry.action, Action::EndFaults { fault } if fault.is_none_or(|number| u64::from(number) == index + 1));
     // Random faults end at rank 0. If the `EndFaults` entry has a higher rank, end them 1 ns later, so that they do not
     // end before that entry acts.
     scenario.script.iter().filter(ends).map(|entry| entry.at + Ns(u64::from(entry.rank > 0))).min()
@@ -118,14 +118,14 @@ pub(crate) fn entries(scenario: &Scenario) -> Vec<Entry> {
     let mut entries = Vec::new();
     // A node gets at most one random event per instant: a second one is delayed by a nanosecond.
     let mut taken = Set::new();
-    for (fault, place) in scenario.faults.iter().zip(0..) {
-        let (slot, last) = (fault.slot(), last_moment(scenario, place));
+    for (fault, index) in scenario.faults.iter().zip(0..) {
+        let (slot, last) = (fault.slot(), last_moment(scenario, index));
         let is_link = fault.what == RandomFaultKind::Cut;
         let servers = || (0..scenario.nodes).map(NodeId::server);
         let places = servers().flat_map(|from| servers().map(move |to| (from, to)));
         for (node, to) in places.filter(|(from, to)| (from == to) != is_link) {
             for number in 0..=scenario.until.0 / slot {
-                let mut draw = chance.fault(node, to, place, number);
+                let mut draw = chance.fault(node, to, index, number);
                 if below(&mut draw, fault.every.0) >= slot {
                     continue;
                 }

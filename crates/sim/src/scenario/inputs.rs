@@ -137,9 +137,9 @@ impl Scenario {
     }
 
     /// Removes a random fault and its `EndFaults` entries, and renumbers the references to later faults.
-    pub fn remove_fault(&mut self, place: usize) {
-        self.faults.remove(place);
-        let removed = place as u32 + 1;
+    pub fn remove_fault(&mut self, index: usize) {
+        self.faults.remove(index);
+        let removed = index as u32 + 1;
         self.script.retain(|entry| entry.action != Action::EndFaults { fault: Some(removed) });
         for entry in &mut self.script {
             if let Action::EndFaults { fault: Some(number) } = &mut entry.action {

@@ -98,7 +98,7 @@ fn repeat_for_nodes(list: &mut Vec<Value>, field: &str, lookup: Lookup<'_>) {
             if field == "/to" && ids.len() > 1 && item["from"] == *id {
                 continue;
             }
-            item.pointer_mut(field).into_iter().for_each(|place| *place = id.as_str().into());
+            item.pointer_mut(field).into_iter().for_each(|index| *index = id.as_str().into());
             list.push(item.clone());
             // Further copies of a script entry get ids of their own.
             item.as_object_mut().and_then(|fields| fields.remove("id"));

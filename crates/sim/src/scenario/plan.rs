@@ -336,12 +336,12 @@ pub(crate) fn links_between(
     groups: &[Vec<NodeId>],
     one_way: bool,
 ) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
-    groups.iter().enumerate().filter(move |&(place, _)| !one_way || place == 0).flat_map(
-        move |(place, group)| {
+    groups.iter().enumerate().filter(move |&(index, _)| !one_way || index == 0).flat_map(
+        move |(index, group)| {
             let others = groups
                 .iter()
                 .enumerate()
-                .filter(move |&(other, _)| other != place)
+                .filter(move |&(other, _)| other != index)
                 .flat_map(|(_, other)| other);
             others.flat_map(move |&to| group.iter().map(move |&from| (from, to)))
         },

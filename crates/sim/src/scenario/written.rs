@@ -112,9 +112,9 @@ fn reorder(value: &Value) -> Result<Reorder, String> {
 }
 
 /// The index of `word` in `known`, or an error that lists the choices.
-fn place(name: &str, word: &str, known: &[&str]) -> Result<usize, String> {
-    let place = known.iter().position(|known| *known == word);
-    place.ok_or_else(|| format!("`{name}` is one of {}; this is `{}`", known.join(", "), excerpt(word)))
+fn index_of(name: &str, word: &str, known: &[&str]) -> Result<usize, String> {
+    let index = known.iter().position(|known| *known == word);
+    index.ok_or_else(|| format!("`{name}` is one of {}; this is `{}`", known.join(", "), excerpt(word)))
 }
 
 const FAULTS: [&str; 8] = ["crash", "amnesia", "pause", "suspend", "slow", "cut", "clock", "byzantine"];
@@ -122,7 +122,8 @@ const FAULTS: [&str; 8] = ["crash", "amnesia", "pause", "suspend", "slow", "cut"
 fn fault(fields: &mut Fields) -> Read<Fault> {
     use RandomFaultKind::{Amnesia, Byzantine, Clock, Crash, Cut, Pause, Slow, Suspend};
     let (what, every) = (fields.words("what")?, fields.time("every")?);
-    let what = [Crash, Amnesia, Pause, Suspend, Slow, Cut, Clock, Byzantine][place("what", &what, &FAULTS)?];
+    let what =
+        [Crash, Amnesia, Pause, Suspend, Slow, Cut, Clock, Byzantine][index_of("what", &what, &FAULTS)?];
     let every = fields.must("every", every)?;
     let (min, step) = (fields.time("min")?.unwrap_or_default(), fields.time("step")?.unwrap_or_default());
     Ok(Fault { what, every, min, max: fields.time("max")?, step })
@@ -185,8 +186,8 @@ impl<'de> Deserialize<'de> for LinkSpec {
 
 impl<'de> Deserialize<'de> for CutRule {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<CutRule, D::Error> {
-        let place = place("cut_rule", &String::deserialize(from)?, &["in-flight", "at-arrival"]);
-        Ok([CutRule::InFlight, CutRule::AtArrival][place.map_err(serde::de::Error::custom)?])
+        let index = index_of("cut_rule", &String::deserialize(from)?, &["in-flight", "at-arrival"]);
+        Ok([CutRule::InFlight, CutRule::AtArrival][index.map_err(serde::de::Error::custom)?])
     }
 }
 
@@ -204,8 +205,8 @@ fn mode(value: &Value) -> Result<WorkloadMode, String> {
             Ok(WorkloadMode::Poisson(narrow_to_u32("poisson", whole_number("poisson", Some(rate))?)?))
         }
         Some((name, Value::Null)) => {
-            let place = place("mode", name, &["closed", "open", "poisson"])?;
-            Ok(if place == 0 { WorkloadMode::Closed } else { WorkloadMode::Open })
+            let index = index_of("mode", name, &["closed", "open", "poisson"])?;
+            Ok(if index == 0 { WorkloadMode::Closed } else { WorkloadMode::Open })
         }
         _ => Err(format!(r#"`mode` is "closed", "open" or {POISSON}"#)),
     }

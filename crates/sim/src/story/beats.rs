@@ -37,7 +37,7 @@ impl Story {
         let changes: Vec<Key> =
             self.faults.iter().filter(|&&(_, id)| is_of_links(id)).map(|&(at, _)| at).collect();
         let is_superseded = |at: Key| {
-            let next = changes.binary_search(&at).ok().and_then(|place| changes.get(place + 1));
+            let next = changes.binary_search(&at).ok().and_then(|index| changes.get(index + 1));
             next.is_some_and(|next| next.instant() == at.instant()) && self.outcomes_at(at).is_empty()
         };
 

@@ -100,7 +100,8 @@ impl TrueRun {
                 .map(move |it| EventId { node, index: it.event })
         });
         let declared = declared.filter_map(|id| Some((run.trace().event(id)?.at(), id, None)));
-        let told = story.outcomes.iter().enumerate().map(|(place, it)| (it.at.at, it.event, Some(place)));
+        let told =
+            story.outcomes.iter().enumerate().map(|(position, it)| (it.at.at, it.event, Some(position)));
         let mut outcomes: Vec<_> = declared.chain(told).filter(|it| it.0 >= from).collect();
         outcomes.sort();
 
@@ -113,9 +114,9 @@ impl TrueRun {
             .filter(|it| it.at >= from && !has_same_target(it, [session, &*run]));
         let until = misaimed.map(|entry| entry.at).fold(known, Ns::min);
 
-        let titles = outcomes.into_iter().take(MAX_OUTCOMES).flat_map(|(at, event, place)| {
-            let phrases = match place {
-                Some(place) => story.words(&*run, &story.outcomes[place]).into_iter().collect(),
+        let titles = outcomes.into_iter().take(MAX_OUTCOMES).flat_map(|(at, event, position)| {
+            let phrases = match position {
+                Some(position) => story.words(&*run, &story.outcomes[position]).into_iter().collect(),
                 None => run.simulation().phrases(event),
             };
             phrases.into_iter().map(move |phrase| (at, phrase.title()))

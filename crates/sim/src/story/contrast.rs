@@ -134,8 +134,8 @@ impl Story {
     /// The outcomes up to `until`. Leaves out stalls that the run gets past, and repeats: a second outcome with the
     /// same topic and title, or a second stall of one call. Answers and changes of leader always stay.
     fn deeds(&self, session: &dyn Session, other: &dyn Session, until: Ns) -> Vec<Deed> {
-        let is_passing = |place: usize, outcome: &Outcome| {
-            let mut later = self.outcomes[place + 1..].iter();
+        let is_passing = |index: usize, outcome: &Outcome| {
+            let mut later = self.outcomes[index + 1..].iter();
             match outcome.kind {
                 Kind::Stall { call: Some(call), .. } => later.any(|it| it.kind == Kind::Answer(call)),
                 Kind::Stall { .. } => later.any(|it| matches!(it.kind, Kind::Declared(_) | Kind::Leads)),
@@ -144,7 +144,7 @@ impl Story {
         };
         let known = self.outcomes.iter().take_while(|outcome| outcome.at.at <= until).enumerate();
         let deeds =
-            known.filter(|&(place, outcome)| !is_passing(place, outcome)).filter_map(|(_, outcome)| {
+            known.filter(|&(index, outcome)| !is_passing(index, outcome)).filter_map(|(_, outcome)| {
                 let Outcome { at, event, kind, .. } = *outcome;
                 let call = outcome.call();
                 let twin = call.map(|call| twin(call, session, other).unwrap_or(call));
@@ -234,10 +234,10 @@ fn take_common([first, second]: &mut [Vec<Deed>; 2]) -> Vec<[Deed; 2]> {
     // Several deeds may have the same title. Pair those with the same topic first, and the rest in a second pass.
     for needs_topic in [true, false] {
         first.retain(|deed| {
-            let place =
+            let index =
                 second.iter().position(|it| deed.is_same(it) && (!needs_topic || deed.topic() == it.topic()));
-            common.extend(place.map(|place| [deed.clone(), second.remove(place)]));
-            place.is_none()
+            common.extend(index.map(|index| [deed.clone(), second.remove(index)]));
+            index.is_none()
         });
     }
     sorted::sort_by_key(&mut common, |[deed, _]| deed.at);

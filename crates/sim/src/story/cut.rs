@@ -125,7 +125,7 @@ impl StoryBuilder<'_> {
             found.extend(leadership(lane, id, event).map(|kind| (kind, Rank::Turn)));
         }
         while let Some(seen) = self.trace.observed.get(self.observed).filter(|seen| seen.event == id) {
-            found.push((Kind::Observed { place: self.observed, topic: seen.topic }, Rank::Turn));
+            found.push((Kind::Observed { index: self.observed, topic: seen.topic }, Rank::Turn));
             self.observed += 1;
         }
         self.answers(lane, id, event, &mut found);
@@ -187,7 +187,7 @@ impl StoryBuilder<'_> {
     }
 
     fn declared(&mut self, id: EventId, wave: WaveId, found: &mut Vec<(Kind, Rank)>) {
-        for (place, headline) in headlines_at(self.trace, id).iter().enumerate() {
+        for (index, headline) in headlines_at(self.trace, id).iter().enumerate() {
             let reached = (headline.role == Role::Spread).then(|| {
                 let servers = self.spreads.or_default(headline.topic);
                 servers.extend((!id.node.is_client()).then_some(id.node));
@@ -197,7 +197,7 @@ impl StoryBuilder<'_> {
             let Headline { topic, role, question, .. } = *headline;
             let awaits = question.is_awaited.then_some(question.id);
             let is_settled = self.settled.contains(&question.id);
-            let declaration = Declaration { place, topic, reached, role, awaits, is_settled };
+            let declaration = Declaration { index, topic, reached, role, awaits, is_settled };
             let progress = &mut self.story.waves[wave].progress;
             match headline.rank {
                 Some(_) if question.is_awaited && is_settled => {}
@@ -213,8 +213,8 @@ impl StoryBuilder<'_> {
     fn answers(&mut self, lane: &Lane, id: EventId, event: &EventRecord, found: &mut Vec<(Kind, Rank)>) {
         let Some(index) = self.trace.nodes().index(id.node) else { return };
         let open = &mut self.open_calls[index];
-        if let Cause::Op(place) = event.cause {
-            open.extend(lane.ops.get(place as usize).and_then(|call| Some((call.returned?, call.id))));
+        if let Cause::Op(position) = event.cause {
+            open.extend(lane.ops.get(position as usize).and_then(|call| Some((call.returned?, call.id))));
         }
 
         for (_, call) in open.extract_if(.., |&mut (returned, _)| returned == id.index) {
@@ -394,8 +394,8 @@ impl StoryBuilder<'_> {
             ) => is_same_node,
             // Too few servers for a quorum may split their votes in every term. Each term is a different topic, so
             // compare the wording, and report the split vote once.
-            (Kind::Observed { place, .. }, Kind::Observed { place: other, .. }) => {
-                self.trace.observed[place].phrase == self.trace.observed[other].phrase
+            (Kind::Observed { index, .. }, Kind::Observed { index: other, .. }) => {
+                self.trace.observed[index].phrase == self.trace.observed[other].phrase
             }
             // When a retry of the same call stalls too, report it only if it has a count, wait or setback and the
             // earlier stall had none.
@@ -467,13 +467,14 @@ impl StoryBuilder<'_> {
                 let counted = counted(trace, outcome.event, topic).chain(lost_before(trace, outcome.event));
                 messages.extend(counted.filter(|&id| id.is_copy() || self.story.waves.claim(trace, id)));
             }
-            Kind::Observed { place, .. } => {
-                let inputs = trace.observed[place].evidence.iter().filter_map(|&id| input(trace, id));
+            Kind::Observed { index: position, .. } => {
+                let inputs = trace.observed[position].evidence.iter().filter_map(|&id| input(trace, id));
                 messages.extend(inputs.filter(|&id| self.story.waves.claim(trace, id)));
             }
-            Kind::Violation(place) => {
-                messages
-                    .extend(trace.violations()[place].evidence.iter().flat_map(|&id| trace.received_at(id)));
+            Kind::Violation(position) => {
+                messages.extend(
+                    trace.violations()[position].evidence.iter().flat_map(|&id| trace.received_at(id)),
+                );
             }
             _ => {}
         }
@@ -538,7 +539,7 @@ pub(super) fn headlines_until(lane: &Lane, event: u32) -> &[Headline] {
 
 pub(crate) fn headlines_at(trace: &Trace, event: EventId) -> &[Headline] {
     let all = trace.lane(event.node).map_or(&[][..], |lane| headlines_until(lane, event.index));
-    &all[all.iter().rposition(|it| it.event < event.index).map_or(0, |place| place + 1)..]
+    &all[all.iter().rposition(|it| it.event < event.index).map_or(0, |index| index + 1)..]
 }
 
 /// The replies that the node of `outcome` counted toward `topic`, each preceded by the node's request, if it sent one.
@@ -575,8 +576,8 @@ pub(crate) fn input(trace: &Trace, event: EventId) -> Option<MsgId> {
 
 /// A node's status before and after an event that changes it, if the node is up at both times.
 pub(super) fn change_at(lane: &Lane, event: u32) -> Option<(Status, Status)> {
-    let place = lane.statuses.binary_search_by_key(&event, |&(index, _)| index).ok()?;
-    lane.statuses[place.checked_sub(1)?].1.zip(lane.statuses[place].1)
+    let position = lane.statuses.binary_search_by_key(&event, |&(index, _)| index).ok()?;
+    lane.statuses[position.checked_sub(1)?].1.zip(lane.statuses[position].1)
 }
 
 /// Whether a server becomes the leader or steps down at this event, judged by its status: a leader has a thick lane.

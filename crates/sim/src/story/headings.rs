@@ -83,8 +83,8 @@ impl Story {
         let decision = |outcome| &episode.phrase(session, outcome).decision;
         let mut declared = episode.outcomes.iter().filter(|it| matches!(it.kind, Kind::Declared(_)));
 
-        if let Kind::Violation(place) = lead.kind {
-            let text = format!("{}. {}", heading.title, session.trace().violations()[place].text);
+        if let Kind::Violation(index) = lead.kind {
+            let text = format!("{}. {}", heading.title, session.trace().violations()[index].text);
             return Some(words::dated(session, at.at, &text));
         }
         Some(match episode.decision(session) {
@@ -106,7 +106,7 @@ impl Story {
         let node = outcome.event.node;
         let role = || Some(session.role_words(trace.status(node, outcome.at)?));
         let declared = |it: Declaration| {
-            let mut phrase = session.simulation().phrases(outcome.event).into_iter().nth(it.place)?;
+            let mut phrase = session.simulation().phrases(outcome.event).into_iter().nth(it.index)?;
             let decision = phrase.decision.clone();
             Some(
                 phrase
@@ -119,7 +119,7 @@ impl Story {
 
         Some(match outcome.kind {
             Kind::Declared(declaration) => declared(declaration)?,
-            Kind::Observed { place, .. } => trace.observed[place].phrase.clone(),
+            Kind::Observed { index, .. } => trace.observed[index].phrase.clone(),
             // A protocol may name a role with a noun or with a verb. No sentence fits both, so use a colon.
             Kind::Leads => Phrase::titled(format!("{node}: {}", role()?)),
             Kind::StepsDown if trace.event(outcome.event)?.kind == EventKind::Timer => {
@@ -130,8 +130,8 @@ impl Story {
                 let (request, answer) = session.call_words(call)?;
                 Phrase::titled(format!("{request} → {}", answer?)).continued(format!("for {}", call.client))
             }
-            Kind::Violation(place) => {
-                Phrase::titled(format!("“{}” is broken", trace.violations()[place].monitor))
+            Kind::Violation(index) => {
+                Phrase::titled(format!("“{}” is broken", trace.violations()[index].monitor))
             }
             Kind::Stall { progress: Some(count), .. } if count.role != Role::Setback => {
                 let phrase = declared(count)?;
@@ -255,7 +255,7 @@ impl<'a> Episode<'a> {
             Kind::Declared(declaration) => match others.find(is_deed) {
                 Some(other) => in_one(&deeds.collect::<Vec<_>>()).unwrap_or_else(|| {
                     let second = self.phrase(session, other);
-                    let is_earlier = matches!(other.kind, Kind::Declared(it) if it.place < declaration.place);
+                    let is_earlier = matches!(other.kind, Kind::Declared(it) if it.index < declaration.index);
                     if is_earlier {
                         join_with_and(second.clone(), &phrase)
                     } else {

@@ -13,8 +13,8 @@ impl Story {
     /// outcome of rank `Turn` or higher inside an episode, unless a monitor observed it.
     pub fn main_beats(&self) -> Vec<Key> {
         let mut beats: Vec<Key> = self.faults.iter().map(|&(at, _)| at).collect();
-        for (place, outcome) in self.outcomes.iter().enumerate() {
-            let goes_on = self.outcomes.get(place + 1).is_some_and(|next| next.joins);
+        for (index, outcome) in self.outcomes.iter().enumerate() {
+            let goes_on = self.outcomes.get(index + 1).is_some_and(|next| next.joins);
             if !goes_on || outcome.rank >= Rank::Turn && !matches!(outcome.kind, Kind::Observed { .. }) {
                 beats.push(outcome.at);
             }

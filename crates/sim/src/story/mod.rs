@@ -123,7 +123,7 @@ pub(crate) enum Kind {
     /// A monitor saw the outcome, and no node need know of it: a split vote, for example.
     Observed {
         /// An index into `Trace::observed`.
-        place: usize,
+        index: usize,
         topic: u64,
     },
     Leads,
@@ -143,7 +143,7 @@ pub(crate) enum Kind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Declaration {
     /// An index into the headlines of the outcome's event.
-    place: usize,
+    index: usize,
     pub topic: u64,
     /// For a spread: the number of servers that it has reached so far, including this outcome's node if that is a
     /// server.

@@ -60,15 +60,15 @@ pub(crate) fn latest_headlines(
 
 /// The phrase of the last count or wait that `event` declares for `topic`.
 pub(crate) fn progress(session: &dyn Session, event: EventId, topic: u64) -> Option<Phrase> {
-    let place =
+    let index =
         headlines_at(session.trace(), event).iter().rposition(|it| it.topic == topic && it.is_progress())?;
-    session.simulation().phrases(event).into_iter().nth(place)
+    session.simulation().phrases(event).into_iter().nth(index)
 }
 
 /// The reason that a node gives for refusing at `event`, such as `A's log is behind`.
 pub(crate) fn objection(session: &dyn Session, event: EventId) -> Option<String> {
-    let place = headlines_at(session.trace(), event).iter().position(|it| it.role == Role::Refusal)?;
-    Some(session.simulation().phrases(event).into_iter().nth(place)?.detail)
+    let index = headlines_at(session.trace(), event).iter().position(|it| it.role == Role::Refusal)?;
+    Some(session.simulation().phrases(event).into_iter().nth(index)?.detail)
 }
 
 impl<'a> Round<'a> {

@@ -161,7 +161,7 @@ impl Waves {
     fn start(&mut self, trace: &Trace, id: EventId, event: &EventRecord, cause: Option<WaveId>) -> WaveId {
         let earlier = cause.filter(|_| id.node.is_client());
         let call = match event.cause {
-            Cause::Op(place) => trace.lane(id.node).and_then(|lane| lane.ops.get(place as usize).copied()),
+            Cause::Op(index) => trace.lane(id.node).and_then(|lane| lane.ops.get(index as usize).copied()),
             _ => earlier.and_then(|earlier| self[earlier].call).filter(|call| {
                 call.id.client == id.node && call.returned.is_none_or(|returned| returned >= id.index)
             }),
@@ -218,7 +218,7 @@ impl Waves {
     pub fn claim(&mut self, trace: &Trace, message: MsgId) -> bool {
         let Some(id) = trace.sender(message).and_then(|sender| self.id_of(sender)) else { return false };
         let unclaimed = &mut self[id].unclaimed;
-        unclaimed.iter().rposition(|&it| it == message).map(|place| unclaimed.remove(place)).is_some()
+        unclaimed.iter().rposition(|&it| it == message).map(|index| unclaimed.remove(index)).is_some()
     }
 }
 

@@ -57,9 +57,9 @@ impl Common {
             Cause::Message(message) => {
                 self.has_sent(first.trace(), message) && first.message(message) == second.message(message)
             }
-            Cause::Op(place) => {
+            Cause::Op(index) => {
                 let request_of = |session: &dyn Session| {
-                    let op = session.trace().lane(id.node)?.ops.get(place as usize)?.id;
+                    let op = session.trace().lane(id.node)?.ops.get(index as usize)?.id;
                     Some(session.op(op)?.0)
                 };
                 request_of(first) == request_of(second)

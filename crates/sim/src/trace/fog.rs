@@ -91,10 +91,10 @@ impl Trace {
         seen
     }
 
-    fn lane_within(&self, origins: &[Vec<u32>], place: usize) -> Lane {
-        let lane = &self.lanes[place];
-        let index = |index| renumbered(&origins[place], index);
-        let events: Vec<_> = origins[place].iter().map(|&index| lane.events[index as usize - 1]).collect();
+    fn lane_within(&self, origins: &[Vec<u32>], position: usize) -> Lane {
+        let lane = &self.lanes[position];
+        let index = |index| renumbered(&origins[position], index);
+        let events: Vec<_> = origins[position].iter().map(|&index| lane.events[index as usize - 1]).collect();
         let last = events.last().copied();
 
         let message = |it: &MessageRecord| {
@@ -126,7 +126,7 @@ impl Trace {
 
         // If the node crashed inside the last step that the viewer knows of, that step has the status "down". Drop that
         // status, because the step's messages do not reveal the crash.
-        let mut statuses = changes_within(&origins[place], &lane.statuses);
+        let mut statuses = changes_within(&origins[position], &lane.statuses);
         if last.is_some_and(|last| last.kind.is_activation()) {
             statuses.pop_if(|(_, status)| status.is_none());
         }
@@ -140,7 +140,7 @@ impl Trace {
             ops: lane.ops.iter().map_while(call).collect(),
             writes: lane.writes.iter().map_while(write).collect(),
             statuses,
-            corrections: changes_within(&origins[place], &lane.corrections),
+            corrections: changes_within(&origins[position], &lane.corrections),
             clock: lane.clock.until(last.map_or(Key::START, |last| last.key).instant()),
             headlines: lane
                 .headlines
@@ -153,7 +153,7 @@ impl Trace {
                 .copied()
                 .take(last.map_or(0, |last| last.activation as usize))
                 .collect(),
-            also: changes_within(&origins[place], &lane.also),
+            also: changes_within(&origins[position], &lane.also),
         }
     }
 }
@@ -165,7 +165,7 @@ fn is_noticed(kind: EventKind) -> bool {
 }
 
 fn renumbered(origins: &[u32], index: u32) -> Option<u32> {
-    origins.binary_search(&index).ok().map(|place| place as u32 + 1)
+    origins.binary_search(&index).ok().map(|position| position as u32 + 1)
 }
 
 /// Renumbers a list of (event index, value). Index 0 stands for the time before the first event.

@@ -32,8 +32,8 @@ impl Trace {
                 let lanes = self.nodes().iter().filter_map(|node| Some((node, self.lane(node)?)));
                 let risen = lanes.flat_map(|(node, lane)| {
                     let pairs = lane.statuses.iter().enumerate();
-                    pairs.filter_map(move |(place, &(index, status))| {
-                        let before = place.checked_sub(1).and_then(|before| lane.statuses[before].1);
+                    pairs.filter_map(move |(position, &(index, status))| {
+                        let before = position.checked_sub(1).and_then(|before| lane.statuses[before].1);
                         let leads = |status: Option<Status>| {
                             status.filter(|status| status.weight == Weight::Thick).map(|status| status.epoch)
                         };

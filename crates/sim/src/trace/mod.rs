@@ -273,8 +273,8 @@ impl Trace {
                 let timer = self.timer(TimerId { node: id.node, seq })?;
                 Some(EventId { node: id.node, index: timer.event })
             }
-            Cause::Write(place) => {
-                let write = self.lane(id.node)?.writes.get(place as usize)?;
+            Cause::Write(position) => {
+                let write = self.lane(id.node)?.writes.get(position as usize)?;
                 Some(EventId { index: write.event, ..id })
             }
             Cause::Local => {
@@ -345,7 +345,7 @@ impl Trace {
     }
 
     pub fn last_event(&self, now: Key) -> Option<EventId> {
-        self.count_until(now).checked_sub(1).map(|place| self.order[place])
+        self.count_until(now).checked_sub(1).map(|index| self.order[index])
     }
 
     /// The playhead's next position. Simultaneous events that one script entry causes are passed together.
@@ -355,11 +355,11 @@ impl Trace {
 
     /// The playhead one step back: just before the last event happened.
     pub fn step_back(&self, now: Key) -> Option<Key> {
-        let mut place = self.count_until(now).checked_sub(1)?;
-        while place > 0 && self.belongs_together(place - 1, place) {
-            place -= 1;
+        let mut index = self.count_until(now).checked_sub(1)?;
+        while index > 0 && self.belongs_together(index - 1, index) {
+            index -= 1;
         }
-        Some(match place.checked_sub(1) {
+        Some(match index.checked_sub(1) {
             Some(before) => self.stop(before)?,
             None => Key::START,
         })
@@ -372,12 +372,12 @@ impl Trace {
     }
 
     fn stop(&self, first: usize) -> Option<Key> {
-        let mut place = first;
-        self.order.get(place)?;
-        while place + 1 < self.order.len() && self.belongs_together(place, place + 1) {
-            place += 1;
+        let mut index = first;
+        self.order.get(index)?;
+        while index + 1 < self.order.len() && self.belongs_together(index, index + 1) {
+            index += 1;
         }
-        self.event(self.order[place]).map(|event| event.key)
+        self.event(self.order[index]).map(|event| event.key)
     }
 
     fn belongs_together(&self, one: usize, next: usize) -> bool {
@@ -400,7 +400,7 @@ impl Trace {
     pub fn status(&self, node: NodeId, now: Key) -> Option<Status> {
         let lane = self.lane(node)?;
         let index = self.node_count_until(node, now);
-        let place = lane.statuses.partition_point(|&(from, _)| from <= index);
-        lane.statuses[..place].last()?.1
+        let position = lane.statuses.partition_point(|&(from, _)| from <= index);
+        lane.statuses[..position].last()?.1
     }
 }

@@ -178,8 +178,8 @@ pub fn spoken(session: &dyn Session, id: EventId) -> Option<String> {
         text += &format!(", {}", session.role_words(status));
     }
 
-    for (place, (label, to)) in sends(session, id).enumerate() {
-        let joint = if place == 0 { ". Sends" } else { "," };
+    for (index, (label, to)) in sends(session, id).enumerate() {
+        let joint = if index == 0 { ". Sends" } else { "," };
         text += &format!("{joint} {label} to {}", name(session.scenario(), to));
     }
     Some(format!("{text}. Event {id}"))

@@ -12,9 +12,9 @@ pub fn name(scenario: &Scenario, node: NodeId) -> String {
 /// Formats nodes as `A, B and C`.
 pub fn list(nodes: &[NodeId], scenario: &Scenario) -> String {
     let mut text = String::new();
-    for (place, &node) in nodes.iter().enumerate() {
-        if place > 0 {
-            text.push_str(if place + 1 == nodes.len() { " and " } else { ", " });
+    for (index, &node) in nodes.iter().enumerate() {
+        if index > 0 {
+            text.push_str(if index + 1 == nodes.len() { " and " } else { ", " });
         }
         text.push_str(&name(scenario, node));
     }

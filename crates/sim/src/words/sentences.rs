@@ -33,8 +33,8 @@ pub fn sentence(session: &dyn Session, id: EventId, known_until: Key) -> String 
     if let Some(span) = wait_before(trace, id) {
         text.push_str(&format!(", which waited {span}"));
     }
-    for (place, (label, to)) in sent.iter().enumerate() {
-        text.push_str(&[if place == 0 { "; sends " } else { "; " }, label, " to ", to].concat());
+    for (index, (label, to)) in sent.iter().enumerate() {
+        text.push_str(&[if index == 0 { "; sends " } else { "; " }, label, " to ", to].concat());
     }
     if trace.begins_write(id) {
         text.push_str("; begins a write to disk");

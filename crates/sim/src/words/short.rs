@@ -85,8 +85,8 @@ pub(super) fn trigger(session: &dyn Session, id: EventId, event: &EventRecord, s
                 Style::Title | Style::Tooltip => format!("{node}: {timer}"),
             }
         }
-        (EventKind::Op, Cause::Op(place)) => {
-            let call = session.trace().lane(id.node).and_then(|lane| lane.ops.get(place as usize));
+        (EventKind::Op, Cause::Op(index)) => {
+            let call = session.trace().lane(id.node).and_then(|lane| lane.ops.get(index as usize));
             let (request, _) = call.and_then(|call| session.call_words(call.id)).unwrap_or_default();
             format!("{node} calls {}", scenario.named_of_all(request))
         }

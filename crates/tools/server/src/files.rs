@@ -95,8 +95,8 @@ impl Files {
                 Some((fs::read(file).ok()?.into(), false))
             }
             Files::Packed(files) => {
-                let place = files.binary_search_by_key(&name, |&(path, _)| path).ok()?;
-                Some((files[place].1.into(), true))
+                let index = files.binary_search_by_key(&name, |&(path, _)| path).ok()?;
+                Some((files[index].1.into(), true))
             }
         }
     }

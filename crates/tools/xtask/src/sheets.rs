@@ -31,8 +31,8 @@ pub fn script(project: &Project) -> Result<String, Failure> {
 /// Strips comments, line breaks and spaces around punctuation. Assumes that no CSS string contains such spaces.
 fn minified(css: &str) -> String {
     let mut rules = String::with_capacity(css.len());
-    for (place, part) in css.split("/*").enumerate() {
-        let part = if place == 0 { part } else { part.split_once("*/").map_or("", |(_, rest)| rest) };
+    for (index, part) in css.split("/*").enumerate() {
+        let part = if index == 0 { part } else { part.split_once("*/").map_or("", |(_, rest)| rest) };
         rules.push_str(part);
     }
     let line = rules.lines().map(str::trim).filter(|line| !line.is_empty()).collect::<Vec<_>>().join(" ");

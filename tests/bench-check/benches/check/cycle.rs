@@ -53,15 +53,15 @@ fn has_no_cycle(next: &[Vec<usize>]) -> bool {
     let mut met = vec![0; next.len()];
     for start in 0..next.len() {
         let mut way = vec![(start, 0)];
-        while let Some((node, place)) = way.pop() {
-            if place == 0 && met[node] == 2 {
+        while let Some((node, index)) = way.pop() {
+            if index == 0 && met[node] == 2 {
                 continue;
             }
             met[node] = 1;
-            match next[node].get(place) {
+            match next[node].get(index) {
                 None => met[node] = 2,
                 Some(&to) if met[to] == 1 => return false,
-                Some(&to) => way.extend([(node, place + 1), (to, 0)]),
+                Some(&to) => way.extend([(node, index + 1), (to, 0)]),
             }
         }
     }

@@ -70,9 +70,9 @@ fn proof(calls: u32, below: &mut dyn FnMut(u32) -> u32) -> Witness {
     let length = 2 + below(3);
     let first = below(calls - length);
     let ring = |operation| Ring { operation, tag: format!("T{operation}"), title: String::new() };
-    let edge = |(place, label): (u32, &str)| Precedence {
-        from: first + place,
-        to: first + (place + 1) % length,
+    let edge = |(index, label): (u32, &str)| Precedence {
+        from: first + index,
+        to: first + (index + 1) % length,
         label: label.to_owned(),
         title: String::new(),
     };

@@ -35,13 +35,13 @@ fn course(nth: usize, take: &mut dyn FnMut(Picture)) {
     for (id, text) in catalog().into_iter().step_by(nth) {
         let lab = read(&id, text, all()).expect("the course's labs are valid");
         let scenes = Scenes::new(&lab, all());
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             let Some(kind) = step.look.view_name().filter(|&kind| kind != "space-time") else {
                 continue;
             };
-            for (beat, scene) in beats(&lab, &scenes, place) {
+            for (beat, scene) in beats(&lab, &scenes, index) {
                 draw(
-                    &format!("{id}/{}/{beat}", place + 1),
+                    &format!("{id}/{}/{beat}", index + 1),
                     &*scene.run,
                     (kind, &scene.view),
                     scene.playhead,

@@ -126,9 +126,9 @@ fn a_random_edit_is_in_the_picture_of_its_outcome() {
     for id in SHORT_COURSE {
         let lab = lab(id);
         let has_diagram =
-            |&place: &usize| lab.steps[place].task.is_some() && lab.steps[place].look.picture.is_none();
-        for place in (0..lab.steps.len()).filter(has_diagram) {
-            let opening = Scenes::new(&lab, all()).at(place, StepBeat::Goal).unwrap();
+            |&index: &usize| lab.steps[index].task.is_some() && lab.steps[index].look.picture.is_none();
+        for index in (0..lab.steps.len()).filter(has_diagram) {
+            let opening = Scenes::new(&lab, all()).at(index, StepBeat::Goal).unwrap();
             let trace = opening.run.trace();
             let now = opening.playhead.at + Ns(1);
             let running = trace.nodes().iter().filter(|&node| trace.status(node, opening.playhead).is_some());
@@ -138,12 +138,12 @@ fn a_random_edit_is_in_the_picture_of_its_outcome() {
                 in_flight.choose(&mut dice).map(|(message, _)| (Action::Drop { message }, "dropped: "));
 
             for (action, mark) in crash.into_iter().chain(loss) {
-                let (attempt, _) = attempt(&lab, place + 1, &[(now, action)]);
+                let (attempt, _) = attempt(&lab, index + 1, &[(now, action)]);
                 let scene = &attempt.scene;
                 let marks = find(&*scene.run, scene.view.focus.as_ref().unwrap());
                 let is_framed = marks.is_ok_and(|marks| marks.span.0 <= now) && now <= scene.playhead.at;
-                if !is_framed || !picture(&lab, place + 1, &attempt).contains(mark) {
-                    unmarked.push(format!("{id}/{}: {mark} {attempt:?}", place + 1));
+                if !is_framed || !picture(&lab, index + 1, &attempt).contains(mark) {
+                    unmarked.push(format!("{id}/{}: {mark} {attempt:?}", index + 1));
                 }
             }
         }

@@ -77,10 +77,10 @@ fn a_crash_a_partition_a_loss_and_a_delay_look_the_same() {
         for shows_story in [true, false] {
             let seen = |run: &dyn Session| words_and_marks(&scene(run, Some(viewer), now, shows_story));
             let crash = seen(&*runs[0]);
-            for (place, other) in runs.iter().enumerate().skip(1) {
+            for (index, other) in runs.iter().enumerate().skip(1) {
                 let difference = crash.iter().zip(seen(&**other)).find(|(one, other)| *one != other);
                 leaks.extend(
-                    difference.map(|it| format!("{}, run {place}, story: {shows_story}: {it:?}", entry.name)),
+                    difference.map(|it| format!("{}, run {index}, story: {shows_story}: {it:?}", entry.name)),
                 );
             }
         }
@@ -92,9 +92,9 @@ fn a_crash_a_partition_a_loss_and_a_delay_look_the_same() {
 
 #[test]
 fn a_node_sees_just_the_steps_that_happen_before_its_last() {
-    for (place, (name, session, now)) in moments(7).enumerate() {
+    for (position, (name, session, now)) in moments(7).enumerate() {
         let trace = session.trace();
-        let node = trace.nodes().at(place % trace.nodes().len());
+        let node = trace.nodes().at(position % trace.nodes().len());
         let last = EventId { node, index: trace.node_count_until(node, now) };
         let knowledge = Knowledge::new(WholeRun::Borrowed(&*session), node, now).unwrap();
 
@@ -103,7 +103,7 @@ fn a_node_sees_just_the_steps_that_happen_before_its_last() {
             assert_eq!(knowledge.trace().id_in_sight(id).is_some(), is_known, "{name}: {id}");
         }
 
-        let scene = scene(&*session, Some(node), now, place % 4 > 0);
+        let scene = scene(&*session, Some(node), now, position % 4 > 0);
         assert!(!shapes(&scene).any(|shape| shape.class.starts_with("cross")), "{name}");
     }
 }

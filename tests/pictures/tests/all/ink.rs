@@ -109,14 +109,14 @@ fn long_sweep_no_picture_of_a_lab_has_input_syntax() {
     for (id, text) in sample(catalog()) {
         let lab = read(&id, text, all()).unwrap();
         let scenes = Scenes::new(&lab, all());
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             for beat in step.beats().into_iter().filter(|&beat| beat != StepBeat::Table) {
-                let scene = scenes.at(place, beat).unwrap();
+                let scene = scenes.at(index, beat).unwrap();
                 let said = format!(" {} ", words(&scene.shapes(step, step.desk()).0));
                 let forms =
                     written_calls(&*scene.run).into_iter().chain(["txn r", "txn w"].map(String::from));
                 let shown = forms.filter(|form| said.contains(&format!(" {form} ")));
-                found.extend(shown.map(|form| format!("{id}/{}: {form}", place + 1)));
+                found.extend(shown.map(|form| format!("{id}/{}: {form}", index + 1)));
             }
         }
     }

@@ -29,7 +29,7 @@ fn runs() -> impl Iterator<Item = (String, Box<dyn Session>, Key)> {
         .expect("a valid log");
 
     let sketches = (0..20)
-        .map(move |place| (format!("sketch {place}"), lightcone_sketch::scenario(&sketch(&mut random))));
+        .map(move |index| (format!("sketch {index}"), lightcone_sketch::scenario(&sketch(&mut random))));
     let drawn =
         sketches.chain([("log".to_owned(), recorded::scenario(log, "log"))]).map(|(name, scenario)| {
             let session = run(&scenario);

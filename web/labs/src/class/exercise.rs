@@ -107,26 +107,26 @@ pub fn Sheet(props: &SheetProps) -> Html {
     let least_px = if props.is_presented { PRESENTER_TEXT_PX } else { MIN_TEXT_PX };
     // Do not flag an answer as malformed while it is being typed.
     let typing = use_state_eq(|| None);
-    let is_settled = |place: usize| props.onchange.is_some() && (*is_marked || *typing != Some(place));
+    let is_settled = |index: usize| props.onchange.is_some() && (*is_marked || *typing != Some(index));
     let needs =
-        |place: usize| exercise.blanks[place].needs(answer_at(answers, place)).filter(|_| is_settled(place));
+        |index: usize| exercise.blanks[index].needs(answer_at(answers, index)).filter(|_| is_settled(index));
     let places = 0..exercise.blanks.len();
     let hint = places
         .clone()
-        .find_map(|place| Some(format!("{} needs {}.", exercise.blanks[place].label, needs(place)?)));
+        .find_map(|index| Some(format!("{} needs {}.", exercise.blanks[index].label, needs(index)?)));
     // Withhold the verdict while an answer is malformed, or a typo would give the solution away.
     let has_verdict = *is_marked && hint.is_none();
 
     // The verdict explains the first mistake, or the only blank. The picture marks what it speaks of.
-    let is_wrong = |&place: &usize| exercise.blanks[place].mistake(answer_at(answers, place)).is_some();
-    let explained = places.clone().find(|place| places.len() == 1 || is_wrong(place));
+    let is_wrong = |&index: &usize| exercise.blanks[index].mistake(answer_at(answers, index)).is_some();
+    let explained = places.clone().find(|index| places.len() == 1 || is_wrong(index));
     let explained = explained.filter(|_| has_verdict && answers.iter().any(|answer| !answer.is_empty()));
     let (picture, style) = &*use_memo((exercise.clone(), is_solved, is_narrow, least_px, explained), |_| {
-        let blank = explained.map(|place| &exercise.blanks[place]);
+        let blank = explained.map(|index| &exercise.blanks[index]);
         let (svg, width) = exercise.marked_picture(is_solved, is_narrow, least_px, blank);
         (AttrValue::from(sheet::data_url(&svg)), format!("min-width: {}px", width.ceil()))
     });
-    let field = |place| field(props, place, (has_verdict, needs(place).is_some()), &typing.setter());
+    let field = |index| field(props, index, (has_verdict, needs(index).is_some()), &typing.setter());
     html! {
         <div class="exercise">
             <p class="question">{ &exercise.question }</p>
@@ -141,24 +141,24 @@ pub fn Sheet(props: &SheetProps) -> Html {
     }
 }
 
-fn answer_at(answers: &[String], place: usize) -> &str {
-    answers.get(place).map_or("", String::as_str)
+fn answer_at(answers: &[String], index: usize) -> &str {
+    answers.get(index).map_or("", String::as_str)
 }
 
 fn field(
     props: &SheetProps,
-    place: usize,
+    index: usize,
     (is_marked, is_malformed): (bool, bool),
     typing: &UseStateSetter<Option<usize>>,
 ) -> Html {
-    let blank = &props.exercise.blanks[place];
-    let value = answer_at(&props.answers, place).to_owned();
+    let blank = &props.exercise.blanks[index];
+    let value = answer_at(&props.answers, index).to_owned();
     let is_right = (is_marked || is_malformed).then(|| blank.mistake(&value).is_none());
     let (answers, count) = (props.answers.clone(), props.exercise.blanks.len());
     let set = props.onchange.clone().unwrap_or_default().reform(move |answer: String| {
         let mut answers = answers.clone();
         answers.resize(count, String::new());
-        answers[place] = answer;
+        answers[index] = answer;
         answers
     });
     let class = classes!("blank", is_right.map(|is_right| if is_right { "right" } else { "wrong" }));
@@ -178,14 +178,14 @@ fn field(
     }
     let (size, mode) = if blank.form == Form::Vector { ("6", "text") } else { ("3", "numeric") };
     let oninput = set.reform(|event: InputEvent| dom::written(&event));
-    let sets = |place: Option<usize>| {
+    let sets = |index: Option<usize>| {
         let typing = typing.clone();
-        move |_: FocusEvent| typing.set(place)
+        move |_: FocusEvent| typing.set(index)
     };
     html! {
         <label {class}>
             <b>{ &blank.label }</b>
-            <input type="text" {size} inputmode={mode} maxlength="20" autocomplete="off" readonly={is_fixed} aria-invalid={(is_right == Some(false)).to_string()} {value} {oninput} onfocus={sets(Some(place))} onblur={sets(None)} />
+            <input type="text" {size} inputmode={mode} maxlength="20" autocomplete="off" readonly={is_fixed} aria-invalid={(is_right == Some(false)).to_string()} {value} {oninput} onfocus={sets(Some(index))} onblur={sets(None)} />
             { sign }
         </label>
     }

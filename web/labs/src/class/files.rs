@@ -9,7 +9,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File, FileList};
 
 pub fn listed(list: &FileList) -> Vec<File> {
-    (0..list.length()).filter_map(|place| list.get(place)).collect()
+    (0..list.length()).filter_map(|index| list.get(index)).collect()
 }
 
 /// Reads a file. Returns `None` for a hidden file inside a selected folder.

@@ -44,21 +44,21 @@ pub fn Grading(props: &Props) -> Html {
         let table = table.clone();
         move |_| dom::download("grades.csv", &grader.csv(&table.grades))
     };
-    let row = |(place, scores): (usize, &Vec<Score>)| {
-        let row = &grades.rows[place];
-        let name = grades.label(place);
+    let row = |(index, scores): (usize, &Vec<Score>)| {
+        let row = &grades.rows[index];
+        let name = grades.label(index);
         let earned: Points = scores.iter().map(|score| score.earned).sum();
         let cells = grader.items.iter().zip(&row.cells).enumerate().map(|(column, (item, marked))| {
             let chosen = chosen.setter();
             let score = (grader.assignment.version > 1).then_some(&scores[column]);
-            cell(&name, item, marked, score, Callback::from(move |_| chosen.set(Some((place, column)))))
+            cell(&name, item, marked, score, Callback::from(move |_| chosen.set(Some((index, column)))))
         });
         html! { <tr><th scope="row" title={row.file.clone()}>{ &name }</th><td>{ earned.to_string() }</td>{ for cells }</tr> }
     };
-    let head = |(place, item): (usize, &Item)| {
+    let head = |(index, item): (usize, &Item)| {
         let possible = (grader.assignment.version > 1)
             .then(|| html! { <div class="small worth">{ format!("max. {}", grader.possible(item)) }</div> });
-        html! { <th scope="col" title={item.title.clone()}>{ place + 1 }{ possible }</th> }
+        html! { <th scope="col" title={item.title.clone()}>{ index + 1 }{ possible }</th> }
     };
     html! {
         <div>
@@ -176,11 +176,11 @@ fn answers(grader: &Grader, grades: &Grades, (row, item): (usize, usize)) -> Opt
 }
 
 fn mistakes(grader: &Grader, grades: &Grades) -> Html {
-    let line = |(place, item): (usize, &Item)| {
-        let common = grades.common_mistakes(place).into_iter();
+    let line = |(index, item): (usize, &Item)| {
+        let common = grades.common_mistakes(index).into_iter();
         html! {
             <li>
-                <b>{ &item.title }</b>{ format!(" ({}): {} of {} right", item.id, grades.solved(place), grades.rows.len()) }
+                <b>{ &item.title }</b>{ format!(" ({}): {} of {} right", item.id, grades.solved(index), grades.rows.len()) }
                 <ul>{ for common.map(|(answer, count)| html! { <li>{ format!("{count} × {answer}") }</li> }) }</ul>
             </li>
         }

@@ -28,8 +28,8 @@ pub enum State {
 }
 
 impl State {
-    fn at_file(place: usize) -> State {
-        State::Busy { files: place as f64, words: String::new() }
+    fn at_file(index: usize) -> State {
+        State::Busy { files: index as f64, words: String::new() }
     }
 }
 
@@ -67,9 +67,9 @@ impl Job {
 
 async fn grade(grader: &Grader, files: &[Shared<Upload>], job: &mut Job) -> Option<Table> {
     let mut grades = Grades::default();
-    for (place, file) in files.iter().enumerate() {
-        job.pause(|| State::at_file(place)).await?;
-        check_programs(grader, file, place, job).await?;
+    for (index, file) in files.iter().enumerate() {
+        job.pause(|| State::at_file(index)).await?;
+        check_programs(grader, file, index, job).await?;
         grader.grade_upload(&mut grades, file);
     }
 
@@ -81,7 +81,7 @@ async fn grade(grader: &Grader, files: &[Shared<Upload>], job: &mut Job) -> Opti
     Some(Table { undecided: grader.undecided(&grades), grades, scores })
 }
 
-async fn check_programs(grader: &Grader, file: &Upload, place: usize, job: &Job) -> Option<()> {
+async fn check_programs(grader: &Grader, file: &Upload, index: usize, job: &Job) -> Option<()> {
     let work = file.content.as_ref().ok().and_then(|bytes| grader.read_work(&file.path, bytes).ok());
     let Some(work) = work else { return Some(()) };
 
@@ -90,7 +90,7 @@ async fn check_programs(grader: &Grader, file: &Upload, place: usize, job: &Job)
     for (done, mut marking) in markings.into_iter().enumerate() {
         let show = |check: &Check| {
             let (share, words) = check.progress();
-            let files = place as f64 + (done as f64 + share) / programs;
+            let files = index as f64 + (done as f64 + share) / programs;
             job.state.set(State::Busy { files, words: format!("{}: {words}", work.name) });
         };
         workers::run(marking.check_mut(), || job.is_wanted.get(), show).await?;

@@ -146,7 +146,7 @@ fn open_link(homework: &Assignment, text: &str, desk: UseReducerDispatcher<Desk>
 
 fn folder_chooser(desk: UseReducerDispatcher<Desk>) -> Html {
     chooser("Add an exercise's folder…", true, move |list| {
-        let chosen: Vec<File> = (0..list.length()).filter_map(|place| list.get(place)).collect();
+        let chosen: Vec<File> = (0..list.length()).filter_map(|index| list.get(index)).collect();
         let desk = desk.clone();
         spawn_local(async move {
             let mut files = Vec::new();

@@ -100,8 +100,8 @@ fn short(id: &str) -> String {
 fn cards(labs: &[&'static Summary], progress: &Progress) -> Html {
     html! {
         <ul class="cards">
-            { for labs.iter().enumerate().map(|(place, &lab)| html! {
-                <Card key={lab.id.clone()} {lab} done={progress.of(&lab.id)} plays={place == 0} />
+            { for labs.iter().enumerate().map(|(index, &lab)| html! {
+                <Card key={lab.id.clone()} {lab} done={progress.of(&lab.id)} plays={index == 0} />
             }) }
         </ul>
     }

@@ -25,14 +25,14 @@ pub fn way(progress: &Progress) -> Html {
         }
     };
     let href = step_href(lab, step);
-    let place =
+    let index =
         (step > 0).then(|| format!("Step {} of {}: {}", step + 1, lab.steps.len(), lab.steps[step].title));
     html! {
         <div class="way">
             <section class="way-on" aria-label={word}>
                 <p class="way-word">{ word }</p>
                 <h2>{ &lab.title }</h2>
-                <p>{ place.unwrap_or_else(|| lab.lead().to_owned()) }</p>
+                <p>{ index.unwrap_or_else(|| lab.lead().to_owned()) }</p>
                 <a class="button strong" {href} aria-label={format!("{verb}: {}", lab.title)}>{ verb }{ icon(Sign::Right) }</a>
             </section>
             { short::is_followed().then(|| short_course(progress)) }

@@ -49,12 +49,12 @@ pub fn page(progress: &Progress) -> Html {
     }
 }
 
-fn entry(place: usize, next: Option<&Summary>, progress: &Progress) -> Option<Html> {
-    let lab = summary_of(SHORT_COURSE.get(place)?)?;
+fn entry(index: usize, next: Option<&Summary>, progress: &Progress) -> Option<Html> {
+    let lab = summary_of(SHORT_COURSE.get(index)?)?;
     let done = progress.of(&lab.id);
     Some(html! {
         <li key={lab.id.clone()} class={Standing::of(lab, &done).class()} aria-current={(next == Some(lab)).then_some("step")}>
-            <span class="path-number" aria-hidden="true">{ place + 1 }</span>
+            <span class="path-number" aria-hidden="true">{ index + 1 }</span>
             <h3><a href={href(lab, progress)}>{ &lab.title }</a></h3>
             <p class="card-claim">{ lab.lead() }</p>
             { super::card::progress(lab, &done) }

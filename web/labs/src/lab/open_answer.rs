@@ -61,7 +61,7 @@ pub fn OpenAnswer(props: &Props) -> Html {
             }
             Ok(()) => {
                 let choice = question.choice_of(&input);
-                let text = choice.map_or(input.trim(), |place| &question.choices[place].text);
+                let text = choice.map_or(input.trim(), |index| &question.choices[index].text);
                 onanswer.emit((text.to_owned(), choice.is_some() && choice == right));
                 slip.set(None);
                 input.set(String::new());
@@ -70,7 +70,7 @@ pub fn OpenAnswer(props: &Props) -> Html {
     };
     let onshow = {
         let gave_up = answers.is_empty().then(|| (GAVE_UP.to_owned(), false));
-        let solution = right.map(|place| (question.choices[place].text.clone(), true));
+        let solution = right.map(|index| (question.choices[index].text.clone(), true));
         let onanswer = props.onanswer.clone();
         on_single_click(move || {
             gave_up.iter().chain(&solution).for_each(|answer| onanswer.emit(answer.clone()))
@@ -104,7 +104,7 @@ fn attempt(
     marks: &[(String, String)],
     props: &Props,
 ) -> Html {
-    let (text, reason) = match question.choice_of(answer).map(|place| &question.choices[place]) {
+    let (text, reason) = match question.choice_of(answer).map(|index| &question.choices[index]) {
         Some(choice) => (marked(&choice.text), because(is_right, &props.answers, choice, &props.onif)),
         None => (
             Html::from(marks.iter().find(|mark| mark.0 == answer).map_or(answer, |mark| &mark.1)),

@@ -19,7 +19,7 @@ pub fn remember(place: &Place) {
             Store::LabOrigin.set(lectures::outline_of(path).as_deref().unwrap_or("#"));
         }
         // A fresh tab has no origin, but its reader may be in the middle of the short course.
-        Route::Lab { id, .. } if short::place_of(id).is_some() && Store::LabOrigin.get().is_none() => {
+        Route::Lab { id, .. } if short::index_of(id).is_some() && Store::LabOrigin.get().is_none() => {
             Store::LabOrigin.set(&format!("#{}", short::ROUTE));
         }
         _ => {}

@@ -146,17 +146,17 @@ pub fn Page(props: &Props) -> Html {
         spot
     });
     let render = |prose, terms, is_after: bool| {
-        let between = |place: usize| {
-            let controls = controls.html(|control| (control.is_after, control.place) == (is_after, place));
+        let between = |index: usize| {
+            let controls = controls.html(|control| (control.is_after, control.index) == (is_after, index));
             // The text is hidden while presenting, so do not compute its charts.
             let charts =
-                (shown.is_none() && !has_wide_stage).then(|| charts.in_text((is_after, place))).flatten();
+                (shown.is_none() && !has_wide_stage).then(|| charts.in_text((is_after, index))).flatten();
             (controls.is_some() || charts.is_some())
                 .then(|| html! { <><div>{ controls }</div><div>{ charts }</div></> })
         };
-        let divided = |place: usize| match build_up.divider(place).filter(|_| !is_after) {
-            Some(divider) => Some(html! { <>{ between(place) }{ divider }</> }),
-            None => between(place),
+        let divided = |index: usize| match build_up.divider(index).filter(|_| !is_after) {
+            Some(divider) => Some(html! { <>{ between(index) }{ divider }</> }),
+            None => between(index),
         };
         ProseRenderer::new(&onspot, terms).folding(of).blocks_with(prose, divided)
     };
@@ -216,7 +216,7 @@ fn practice_step(props: &Props, step: usize, beat: Option<StepBeat>) -> Option<P
 /// The lab's place in the short course, or else its chapter.
 fn context(known: &LoadedLab) -> String {
     let in_course =
-        short::place_of(&known.id).map(|place| format!("Lab {} of {}", place + 1, SHORT_COURSE.len()));
+        short::index_of(&known.id).map(|index| format!("Lab {} of {}", index + 1, SHORT_COURSE.len()));
     in_course.unwrap_or_else(|| known.lab.chapter.clone())
 }
 

@@ -104,11 +104,11 @@ fn show_answer(
     choose: &Callback<(usize, String)>,
 ) -> Option<Html> {
     chosen.first()?;
-    let place = (0..question.choices.len()).find(|&place| right(place) == Some(true))?;
-    let answer = (place, question.choices[place].text.clone());
+    let index = (0..question.choices.len()).find(|&index| right(index) == Some(true))?;
+    let answer = (index, question.choices[index].text.clone());
     let choose = choose.clone();
     let onclick = on_single_click(move || choose.emit(answer.clone()));
-    (!chosen.contains(&place)).then(
+    (!chosen.contains(&index)).then(
         || html! { <button type="button" class="spot give-up" {onclick}>{ "Show the answer" }</button> },
     )
 }
@@ -194,7 +194,7 @@ pub fn because(right: bool, answers: &[String], choice: &Choice, onif: &Callback
 
 /// The feedback on the latest answer, for screen readers.
 fn spoken_answer(question: &Question, chosen: &[usize], right: &dyn Fn(usize) -> Option<bool>) -> String {
-    let last = chosen.last().and_then(|&place| Some((question.choices.get(place)?, right(place)?)));
+    let last = chosen.last().and_then(|&index| Some((question.choices.get(index)?, right(index)?)));
     last.map(|(choice, right)| {
         let word = if right { "Right" } else { "Not so" };
         // Strip Markdown marks so that they are not read aloud.

@@ -72,12 +72,12 @@ mod tests {
     fn sweep_every_task_is_open_at_first_and_done_by_its_solution() {
         for (id, text) in sample(catalog()) {
             let lab = read(&id, text, all()).unwrap();
-            for (place, step) in lab.steps.iter().enumerate() {
+            for (index, step) in lab.steps.iter().enumerate() {
                 let Some(task) = &step.task else { continue };
-                let given = lab.scenario_of(place);
-                assert_eq!(judge(&lab, place, task, None), Verdict::Waiting);
+                let given = lab.scenario_of(index);
+                assert_eq!(judge(&lab, index, task, None), Verdict::Waiting);
                 assert_eq!(
-                    judge(&lab, place, task, Some((given, &Run::whole(given).unwrap()))),
+                    judge(&lab, index, task, Some((given, &Run::whole(given).unwrap()))),
                     Verdict::NotYet([].into()),
                     "{id}: {}",
                     step.title
@@ -85,13 +85,13 @@ mod tests {
                 let done = solved(given, &task.solution).scenario;
                 let run = Run::whole(&done).unwrap();
                 assert_eq!(
-                    judge(&lab, place, task, Some((&done, &run))),
+                    judge(&lab, index, task, Some((&done, &run))),
                     Verdict::Done,
                     "{id}: {}",
                     step.title
                 );
                 let other = Scenario { seed: given.seed + 1, ..done };
-                assert_eq!(judge(&lab, place, task, Some((&other, &run))), Verdict::Elsewhere);
+                assert_eq!(judge(&lab, index, task, Some((&other, &run))), Verdict::Elsewhere);
             }
         }
     }

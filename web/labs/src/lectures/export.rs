@@ -109,11 +109,11 @@ fn fetch(item: Item) -> Pending<FetchedItem> {
 
 async fn save_handout(lecture: &Lecture, status: &UseStateSetter<String>) -> Result<(), String> {
     let mut pages = vec![Page::title(&lecture.title)];
-    for (place, item) in lecture.items.iter().enumerate() {
-        status.set(format!("Drawing item {} of {}…", place + 1, lecture.items.len()));
+    for (index, item) in lecture.items.iter().enumerate() {
+        status.set(format!("Drawing item {} of {}…", index + 1, lecture.items.len()));
         // Yield so that the browser paints the status.
         TimeoutFuture::new(20).await;
-        let failed = |why: String| format!("Item {} could not be drawn: {why}", place + 1);
+        let failed = |why: String| format!("Item {} could not be drawn: {why}", index + 1);
         let known = deck::fetch(item).await.map_err(failed)?;
         pages.extend(
             handout::pages(item, known.as_ref().map(|known| &*known.lab), &deck::registry())

@@ -139,11 +139,11 @@ fn framed(content: Html) -> Html {
 }
 
 fn list() -> Html {
-    let one = |(place, lecture): (usize, &Lecture)| {
+    let one = |(index, lecture): (usize, &Lecture)| {
         let labs: Vec<String> = lecture.items.iter().map(Item::label).collect();
         html! {
-            <li key={place.to_string()}>
-                <a href={href(&format!("course-{}", place + 1), None)}>{ &lecture.title }</a>
+            <li key={index.to_string()}>
+                <a href={href(&format!("course-{}", index + 1), None)}>{ &lecture.title }</a>
                 <p class="small">{ format!("About {} min · {}", lecture.minutes(), labs.join(" · ")) }</p>
             </li>
         }

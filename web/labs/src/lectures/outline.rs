@@ -52,13 +52,13 @@ impl Edit {
         let items = &mut lecture.items;
         match self {
             Edit::Name(name) if !name.trim().is_empty() => lecture.title = name,
-            Edit::Text(place, new) => match items.get_mut(place) {
+            Edit::Text(index, new) => match items.get_mut(index) {
                 Some(Item::Title(text) | Item::Note(text)) if !new.trim().is_empty() => *text = new,
                 Some(item) => item.rename(&new),
                 None => {}
             },
             Edit::Swap(one, other) if one.max(other) < items.len() => items.swap(one, other),
-            Edit::Remove(place) if place < items.len() => drop(items.remove(place)),
+            Edit::Remove(index) if index < items.len() => drop(items.remove(index)),
             Edit::Append(item) => items.push(item),
             Edit::Replace(other) => *lecture = (*other).clone(),
             Edit::Name(_) | Edit::Swap(..) | Edit::Remove(_) => {}

@@ -629,8 +629,8 @@ mod tests {
         let wrong_again = answered(&corrected, "B", false, day + REVIEW_DELAY_DAYS);
         let right = answered(&wrong_again, "C", true, day + 2 * REVIEW_DELAY_DAYS);
         let story = [Progress::default(), wrong, corrected, wrong_again, right];
-        for (place, later) in story.iter().enumerate() {
-            for earlier in &story[..=place] {
+        for (index, later) in story.iter().enumerate() {
+            for earlier in &story[..=index] {
                 assert_eq!(merged(earlier, later), *later);
                 assert_eq!(merged(later, earlier), *later);
             }

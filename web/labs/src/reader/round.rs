@@ -110,16 +110,16 @@ impl Round {
 
     fn after(mut self, action: RoundAction) -> Round {
         match action {
-            RoundAction::Save(place, drill) => {
-                let stored = &mut self.items[place].drill;
+            RoundAction::Save(index, drill) => {
+                let stored = &mut self.items[index].drill;
                 if drill.changed_ms >= stored.changed_ms {
                     *stored = drill.replacing(stored);
                 }
             }
-            RoundAction::Mark(place, is_right) => {
-                self.items[place].is_right.get_or_insert(is_right);
+            RoundAction::Mark(index, is_right) => {
+                self.items[index].is_right.get_or_insert(is_right);
             }
-            RoundAction::Leave(place) => self.place = self.place.max(place + 1),
+            RoundAction::Leave(index) => self.place = self.place.max(index + 1),
         }
         self
     }
@@ -160,7 +160,7 @@ impl Round {
 /// The reader's level in each distinct case of the exercise.
 pub fn levels(practice: Practice, mastery: &Mastery) -> Vec<(&'static str, Level)> {
     let names = practice.topic().map_or(vec![SKETCH], cases);
-    let distinct = names.iter().enumerate().filter(|(place, name)| !names[..*place].contains(name));
+    let distinct = names.iter().enumerate().filter(|(index, name)| !names[..*index].contains(name));
     distinct.map(|(_, &name)| (name, mastery.level(practice, name))).collect()
 }
 

@@ -25,7 +25,7 @@ pub fn follow(from: &Place, to: &Place) {
     let Place::Lab { id, .. } = to else { return };
     if is_leaving_short_course(from, to) {
         set_followed(false);
-    } else if id == ROUTE || place_of(id).is_some() {
+    } else if id == ROUTE || index_of(id).is_some() {
         set_followed(true);
     }
 }
@@ -52,6 +52,6 @@ fn set_followed(is_followed: bool) {
 }
 
 /// Returns the lab's index in the short course, if the reader follows that.
-pub fn place_of(id: &str) -> Option<usize> {
+pub fn index_of(id: &str) -> Option<usize> {
     SHORT_COURSE.iter().position(|lab| *lab == id).filter(|_| is_followed())
 }

@@ -22,7 +22,7 @@ pub struct Part {
 impl Course {
     /// The course in which the reader takes this lab.
     pub fn of(id: &str) -> Course {
-        if short::place_of(id).is_some() { Course::Short } else { Course::Whole }
+        if short::index_of(id).is_some() { Course::Short } else { Course::Whole }
     }
 
     /// The course of the lab that the reader visited last.
@@ -96,7 +96,7 @@ pub fn next(id: &str) -> Option<&'static Summary> {
 
 /// Like `next`, but stays in the short course if the reader follows it.
 pub fn next_for_reader(id: &str) -> Option<&'static Summary> {
-    short::place_of(id).map_or_else(|| next(id), |place| summary_of(SHORT_COURSE.get(place + 1)?))
+    short::index_of(id).map_or_else(|| next(id), |index| summary_of(SHORT_COURSE.get(index + 1)?))
 }
 
 /// The place after a lab's last step: the next lab, or the end of the course. A lab from a file leads to the list.

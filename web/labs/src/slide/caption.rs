@@ -88,8 +88,8 @@ fn name(beat: StepBeat) -> &'static str {
 
 /// Renders the step's text for a slide. It stays visible while the question or the task is posed, because those refer
 /// to it.
-fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: StepBeat, pause: Option<usize>) -> Html {
-    let step = &lab.steps[place];
+fn prose(lab: &Lab, (index, first_step): (usize, usize), beat: StepBeat, pause: Option<usize>) -> Html {
+    let step = &lab.steps[index];
     let opens_step = step.beats().first() == Some(&beat);
     if !opens_step && !matches!(beat, StepBeat::Ask | StepBeat::Goal) {
         return html! { <div hidden=true /> };
@@ -103,11 +103,11 @@ fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: StepBeat, pause: 
 
     // Show the lab's opening paragraphs at the first presented step. Repeat them later only if the step runs a variant,
     // to remind the audience which rule is switched off.
-    let has_intro = place == first_step || lab.scenario_of(place).params.contains_key(VARIANT);
-    let intro = if has_intro { intro(lab, place, first_step) } else { Vec::new() };
+    let has_intro = index == first_step || lab.scenario_of(index).params.contains_key(VARIANT);
+    let intro = if has_intro { intro(lab, index, first_step) } else { Vec::new() };
     html! {
         <div class="caption-prose">
-            <p class="caption-intro" hidden={place > 0 || !opens_step}>{ marked(lab.lead()) }</p>
+            <p class="caption-intro" hidden={index > 0 || !opens_step}>{ marked(lab.lead()) }</p>
             <div class="caption-intro" hidden={intro.is_empty()}>{ unlinked(&intro) }</div>
             { unlinked(step.prose_until(pause)) }
         </div>
@@ -139,8 +139,8 @@ fn goal(task: &Task) -> Html {
 
 /// Renders a question and its choices. Given `right`, also marks and explains the right answer.
 fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
-    let is_right = |place: usize| right.and_then(|right| right.get(place).copied());
-    let because = question.choices.iter().enumerate().find(|(place, _)| is_right(*place) == Some(true));
+    let is_right = |index: usize| right.and_then(|right| right.get(index).copied());
+    let because = question.choices.iter().enumerate().find(|(index, _)| is_right(*index) == Some(true));
     if let Some(instruction) = question.instruction() {
         return html! {
             <>
@@ -158,14 +158,14 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
         <>
             <p class="caption-question">{ marked(&question.question) }</p>
             <ol class="caption-choices">
-                { for (1_usize..).zip(question.for_audience()).map(|(number, (place, choice))| {
-                    let (class, sign) = match is_right(place) {
+                { for (1_usize..).zip(question.for_audience()).map(|(number, (index, choice))| {
+                    let (class, sign) = match is_right(index) {
                         None => ("", html! { <span class="unseen"></span> }),
                         Some(true) => ("right", html! { <span class="caption-sign">{ icon(Sign::Check) }<span class="unseen">{ "Right:" }</span></span> }),
                         Some(false) => ("wrong-choice", html! { <span class="caption-sign">{ icon(Sign::Cross) }<span class="unseen">{ "Not so:" }</span></span> }),
                     };
                     // Number the choices, since letters could be mistaken for node names.
-                    html! { <li key={place.to_string()} {class}><span class="caption-number">{ number }</span>{ sign }<span>{ marked(&choice.text) }</span></li> }
+                    html! { <li key={index.to_string()} {class}><span class="caption-number">{ number }</span>{ sign }<span>{ marked(&choice.text) }</span></li> }
                 }) }
             </ol>
             <p class="caption-because">{ because.map(|(_, choice)| marked(&choice.because)) }</p>

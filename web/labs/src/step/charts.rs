@@ -27,7 +27,7 @@ impl Charts<'_> {
     /// Renders the charts that belong at `place` in the text, given as `(is_after, place)`. This is for phones, which
     /// have no space for charts below the diagram.
     pub fn in_text(&self, place: (bool, usize)) -> Option<Html> {
-        self.with_note(|chart| (chart.is_after, chart.place) == place)
+        self.with_note(|chart| (chart.is_after, chart.index) == place)
     }
 
     /// Renders the charts below the diagram. Those that come after the step's question or task appear only if
@@ -62,12 +62,12 @@ impl Charts<'_> {
     }
 
     fn html(&self, is_here: impl Fn(&StepChart) -> bool, text_px: f64) -> Option<Html> {
-        let one = |(place, of): (usize, &StepChart)| {
+        let one = |(index, of): (usize, &StepChart)| {
             let oncause = self.controls.oncause.reform(|cause: (Scenario, Cause)| Some(cause));
             let playhead = self.now.map(|at| Playhead { at, hides: false, ongo: self.ongo.clone() });
             let (chart, scenario) = (Rc::new(of.chart.clone()), self.controls.scenario.clone());
             let part = CHART.with(LiveChartProps { chart, scenario, oncause, text_px, playhead });
-            html! { <figure key={format!("{} {place}", self.step.1)} class="lab-chart"><Lazy {part} /></figure> }
+            html! { <figure key={format!("{} {index}", self.step.1)} class="lab-chart"><Lazy {part} /></figure> }
         };
         let here: Vec<Html> =
             self.step.0.charts.iter().enumerate().filter(|(_, chart)| is_here(chart)).map(one).collect();

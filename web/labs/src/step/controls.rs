@@ -127,7 +127,7 @@ pub fn use_controls(
     let onset =
         use_callback((moved.setter(), step, settings.clone()), |(last, to), (set, step, settings)| {
             let settings =
-                settings.iter().enumerate().map(|(place, &at)| if place == last { to } else { at });
+                settings.iter().enumerate().map(|(index, &at)| if index == last { to } else { at });
             set.set(Some(Moved { step: *step, settings: settings.collect(), last, cause: None }));
         });
     let (known, are_moved) = (known.clone(), scenario != own || shows_cause);
@@ -182,15 +182,15 @@ impl Controls {
         (!here.is_empty()).then(|| html! { <div class="lab-controls">{ for here }</div> })
     }
 
-    fn one(&self, place: usize, control: &Control, at: usize) -> Html {
-        let onset = self.onset.reform(move |to| (place, to));
-        let refusal = self.refusal.as_ref().filter(|refusal| refusal.0 == place);
+    fn one(&self, index: usize, control: &Control, at: usize) -> Html {
+        let onset = self.onset.reform(move |to| (index, to));
+        let refusal = self.refusal.as_ref().filter(|refusal| refusal.0 == index);
         let refusal =
             refusal.map(|(_, why)| format!("{}. The diagram keeps the last run.", why.trim_end_matches('.')));
         html! {
-            <div key={format!("{} {place}", self.step)} class="lab-control">
+            <div key={format!("{} {index}", self.step)} class="lab-control">
                 { if control.is_slider { slider(control, at, &onset) } else { switch(control, at, &onset) } }
-                <p class="control-report" role="status">{ self.reports.get(place).cloned().flatten() }</p>
+                <p class="control-report" role="status">{ self.reports.get(index).cloned().flatten() }</p>
                 <p class="control-refusal" role="status">{ refusal }</p>
             </div>
         }
@@ -221,8 +221,8 @@ fn switch(control: &Control, at: usize, onset: &Callback<usize>) -> Html {
     html! {
         <div class="control-row" role="group" aria-label={control.label.clone()}>
             <span class="control-label">{ &control.label }</span>
-            { for control.settings.iter().enumerate().map(|(place, setting)| html! {
-                <button type="button" class="button" aria-pressed={(place == at).to_string()} onclick={onset.reform(move |_| place)}>{ &setting.name }</button>
+            { for control.settings.iter().enumerate().map(|(index, setting)| html! {
+                <button type="button" class="button" aria-pressed={(index == at).to_string()} onclick={onset.reform(move |_| index)}>{ &setting.name }</button>
             }) }
         </div>
     }

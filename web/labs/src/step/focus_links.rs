@@ -137,21 +137,21 @@ pub struct Props {
 #[component]
 pub fn FocusLink(props: &Props) -> Html {
     let links = use_context::<FocusLinks>();
-    let place = links.as_ref().and_then(|links| links.all.iter().position(|(to, _)| *to == props.to));
-    let (Some(links), Some(place)) = (links, place) else { return props.children.clone() };
+    let index = links.as_ref().and_then(|links| links.all.iter().position(|(to, _)| *to == props.to));
+    let (Some(links), Some(index)) = (links, index) else { return props.children.clone() };
     let FocusLinks { lit, chosen, onpoint, onchoose, .. } = links;
-    let is_chosen = chosen == Some(place);
+    let is_chosen = chosen == Some(index);
     let title = if is_chosen { "Back to the whole scene" } else { "Show this in the diagram" };
-    let onclick = onchoose.reform(move |_: MouseEvent| place);
+    let onclick = onchoose.reform(move |_: MouseEvent| index);
     let onkeydown = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
-            onchoose.emit(place);
+            onchoose.emit(index);
         }
     };
     html! {
-        <span role="button" tabindex="0" class={classes!("spot", "phrase", (lit == Some(place)).then_some("lit"))} aria-pressed={is_chosen.to_string()} {title} {onclick} {onkeydown}
-            onpointerenter={onpoint.reform(move |_| Some(place))} onpointerleave={onpoint.reform(|_| None)}
-            onfocus={onpoint.reform(move |_| Some(place))} onblur={onpoint.reform(|_| None)}>{ props.children.clone() }</span>
+        <span role="button" tabindex="0" class={classes!("spot", "phrase", (lit == Some(index)).then_some("lit"))} aria-pressed={is_chosen.to_string()} {title} {onclick} {onkeydown}
+            onpointerenter={onpoint.reform(move |_| Some(index))} onpointerleave={onpoint.reform(|_| None)}
+            onfocus={onpoint.reform(move |_| Some(index))} onblur={onpoint.reform(|_| None)}>{ props.children.clone() }</span>
     }
 }

@@ -48,10 +48,10 @@ impl<'a> ProseRenderer<'a> {
 
     /// Like `blocks`, but inserts `between(n)` after the first `n` blocks.
     pub fn blocks_with(&self, blocks: &[Block], between: impl Fn(usize) -> Option<Html>) -> Html {
-        let at = |place: usize| {
+        let at = |index: usize| {
             let more =
-                between(place).map(|more| html! { <div key={format!("before {place}")}>{ more }</div> });
-            more.into_iter().chain(blocks.get(place).map(|one| self.folded(place, one)))
+                between(index).map(|more| html! { <div key={format!("before {index}")}>{ more }</div> });
+            more.into_iter().chain(blocks.get(index).map(|one| self.folded(index, one)))
         };
         html! { <div class="blocks">{ for (0..=blocks.len()).flat_map(at) }</div> }
     }

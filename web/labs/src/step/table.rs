@@ -21,7 +21,7 @@ pub struct Props {
     pub known: LoadedLab,
     pub step: usize,
     /// The index into the step's tables.
-    pub place: usize,
+    pub index: usize,
     pub onrun: Callback<Scenario>,
     /// The font size of the table's chart.
     pub text_px: f64,
@@ -30,17 +30,17 @@ pub struct Props {
 #[component]
 pub fn Table(props: &Props) -> Html {
     let answers = use_state(Answers::new);
-    let table = table(&props.known, props.step, props.place);
-    use_effect_with((props.known.clone(), (props.step, props.place), answers.len()), {
+    let table = table(&props.known, props.step, props.index);
+    use_effect_with((props.known.clone(), (props.step, props.index), answers.len()), {
         let answers = answers.clone();
-        move |(known, (step, place), done)| {
-            let next = self::table(known, *step, *place).is_some_and(|table| *done < table.cells().count());
+        move |(known, (step, index), done)| {
+            let next = self::table(known, *step, *index).is_some_and(|table| *done < table.cells().count());
             // Compute one cell per timeout, so that input is handled in between.
-            let (known, step, place) = (known.clone(), *step, *place);
+            let (known, step, index) = (known.clone(), *step, *index);
             let later = next.then(|| {
                 Timeout::new(0, move || {
                     let cell =
-                        self::table(&known, step, place).and_then(|table| table.cells().nth(answers.len()));
+                        self::table(&known, step, index).and_then(|table| table.cells().nth(answers.len()));
                     if let Some((_, _, cell)) = cell {
                         let mut now = (*answers).clone();
                         now.push(cell.answer(&code::loaded()));
@@ -93,8 +93,8 @@ fn curve(table: &Contents, answers: &Answers, onrun: &Callback<Scenario>, text_p
     Some(html! { <div class="lab-chart"><PlotView {plot} {oncause} {text_px} /></div> })
 }
 
-fn table(known: &LoadedLab, step: usize, place: usize) -> Option<&Contents> {
-    known.lab.steps.get(step)?.tables.get(place)
+fn table(known: &LoadedLab, step: usize, index: usize) -> Option<&Contents> {
+    known.lab.steps.get(step)?.tables.get(index)
 }
 
 fn cell(
@@ -122,6 +122,6 @@ fn cell(
 
 pub fn tables(known: &LoadedLab, step: usize, onrun: &Callback<Scenario>, text_px: f64) -> Html {
     let count = known.lab.steps.get(step).map_or(0, |step| step.tables.len());
-    let one = |place: usize| html! { <Table key={format!("{step} {place}")} known={known.clone()} {step} {place} {text_px} onrun={onrun.clone()} /> };
+    let one = |index: usize| html! { <Table key={format!("{step} {index}")} known={known.clone()} {step} {index} {text_px} onrun={onrun.clone()} /> };
     (0..count).map(one).collect()
 }

@@ -174,8 +174,8 @@ impl Manual {
 
 fn excerpt(text: &str, around: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
-    let place = words.iter().position(|word| has_all_words(around, [*word]));
-    let start = place.unwrap_or(0).saturating_sub(EXCERPT_WORDS / 3);
+    let index = words.iter().position(|word| has_all_words(around, [*word]));
+    let start = index.unwrap_or(0).saturating_sub(EXCERPT_WORDS / 3);
     let end = words.len().min(start + EXCERPT_WORDS);
     let dots = |is_cut| if is_cut { "…" } else { "" };
     format!("{}{}{}", dots(start > 0), words[start..end].join(" "), dots(end < words.len()))

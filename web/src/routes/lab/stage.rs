@@ -281,9 +281,9 @@ mod tests {
     #[wasm_bindgen_test(unsupported = test)]
     fn an_audience_never_sees_the_future() {
         let lab = lab("raft/election");
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             for beat in step.beats() {
-                assert!(before_audience(&lab, place, beat).quiz, "{}: {beat:?}", step.title);
+                assert!(before_audience(&lab, index, beat).quiz, "{}: {beat:?}", step.title);
             }
         }
         assert!(!in_frame(&lab, 4).quiz, "a figure on another page shows the whole step");

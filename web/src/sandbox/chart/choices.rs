@@ -96,9 +96,9 @@ pub fn knobs(scenario: &Scenario) -> Vec<SweepParameter> {
     for tier in param("tiers").as_array().into_iter().flatten() {
         let name = tier["name"].as_str().unwrap_or("server");
         parts.push((format!("params.tiers.{name}"), name.to_owned(), tier));
-        for (place, call) in tier["calls"].as_array().into_iter().flatten().enumerate() {
+        for (index, call) in tier["calls"].as_array().into_iter().flatten().enumerate() {
             let label = format!("{name} → {}", call["to"].as_str().unwrap_or_default());
-            parts.push((format!("params.tiers.{name}.calls.{place}"), label, call));
+            parts.push((format!("params.tiers.{name}.calls.{index}"), label, call));
         }
     }
     for (key, label, part) in parts {

@@ -51,12 +51,12 @@ pub fn Strip(props: &StripProps) -> Html {
     let framed = use_memo(
         (props.charts.clone(), doc.scenario.clone(), offered.clone()),
         |(charts, scenario, plots)| {
-            let frame = |(place, chart): (usize, &Value)| {
+            let frame = |(index, chart): (usize, &Value)| {
                 let (chart, all, view_state) =
                     (written_out(chart), charts.clone(), actions.view_state.clone());
                 let replace = Callback::from(move |chart: Option<Value>| {
                     let mut all = all.clone();
-                    all.splice(place..=place, chart);
+                    all.splice(index..=index, chart);
                     view_state.dispatch(ViewAction::Charts(all));
                 });
                 let editor = Editor { chart: &chart, plots, scenario, onchange: replace.reform(Some) };
@@ -82,7 +82,7 @@ pub fn Strip(props: &StripProps) -> Html {
         let (actions, doc) = (actions.clone(), doc.clone());
         Callback::from(move |found| cause::show(&actions, &doc, found))
     };
-    let one = |(place, framed): (usize, &Framed)| {
+    let one = |(index, framed): (usize, &Framed)| {
         let body = match &framed.chart {
             Ok(chart) => html! {
                 <LiveChart chart={chart.clone()} scenario={doc.scenario.clone()} oncause={oncause.clone()} text_px={props.text_px} playhead={playhead.clone()} />
@@ -91,7 +91,7 @@ pub fn Strip(props: &StripProps) -> Html {
                 html! { <p class="wrong" role="alert">{ format!("This chart cannot be read: {why}.") }</p> }
             }
         };
-        html! { <figure key={format!("{} {place}", doc.number)} class="chart" aria-label={framed.title.clone()}>{ framed.head.clone() }<b class="chart-title">{ &framed.title }</b>{ body }</figure> }
+        html! { <figure key={format!("{} {index}", doc.number)} class="chart" aria-label={framed.title.clone()}>{ framed.head.clone() }<b class="chart-title">{ &framed.title }</b>{ body }</figure> }
     };
     let unshown = offered
         .iter()

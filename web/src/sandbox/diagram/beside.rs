@@ -166,10 +166,10 @@ fn with_both_sessions<T>(
 
 /// The buttons and the keys that step through the differences.
 #[hook]
-fn use_steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Html {
+fn use_steps(onstep: &Callback<usize>, index: Option<usize>, count: usize) -> Html {
     let step = |to: Option<usize>| to.filter(|&to| to < count).map(|to| onstep.reform(move |()| to));
-    let before = step(place.and_then(|place| place.checked_sub(1)));
-    let next = step(Some(place.map_or(0, |place| place + 1)));
+    let before = step(index.and_then(|index| index.checked_sub(1)));
+    let next = step(Some(index.map_or(0, |index| index + 1)));
 
     let requests = use_actions().requests;
     use_request(&requests, Request::Difference { is_back: true }, before.clone());
@@ -187,14 +187,14 @@ fn use_steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Ht
     }
 }
 
-/// Describes the number of differences, and the one at `place` (by default the first).
-fn describe_differences(differences: &Differences, two: RunPair<'_>, place: Option<usize>) -> String {
+/// Describes the number of differences, and the one at `index` (by default the first).
+fn describe_differences(differences: &Differences, two: RunPair<'_>, index: Option<usize>) -> String {
     let list = differences.list();
-    let place = place.filter(|&place| place < list.len());
-    let Some(difference) = list.get(place.unwrap_or(0)) else { return "The same to the end.".to_owned() };
+    let index = index.filter(|&index| index < list.len());
+    let Some(difference) = list.get(index.unwrap_or(0)) else { return "The same to the end.".to_owned() };
     let at = words::moment(two.first.trace(), difference.at[0].at);
-    let count = match (place, list.len()) {
-        (Some(place), all) => format!("Difference {} of {all}, at {at}", place + 1),
+    let count = match (index, list.len()) {
+        (Some(index), all) => format!("Difference {} of {all}, at {at}", index + 1),
         (None, 1) => format!("One difference, at {at}"),
         (None, all) => format!("{all} differences, the first at {at}"),
     };

@@ -243,8 +243,8 @@ fn move_lanes(pane: &Element, old: &Layout, new: &Layout, nodes: Nodes) -> Optio
         let marks = pane
             .query_selector_all(&format!("[data-target='lane {node}'], [data-target^='event {node}:']"))
             .ok()?;
-        for place in 0..marks.length() {
-            animate(marks.item(place)?.unchecked_ref(), &frames, MOTION_MS);
+        for index in 0..marks.length() {
+            animate(marks.item(index)?.unchecked_ref(), &frames, MOTION_MS);
         }
     }
     Some(())

@@ -206,15 +206,15 @@ fn pack(stacks: &mut [Stack<'_>], end: f64) -> Option<usize> {
     // `first` is the latest stack that was not pushed down by the one above it. Folding an earlier stack would not move
     // the current one up.
     let (mut free, mut first) = (TIME_OUT_GAP_EM + stacks.first()?.row, 0);
-    for place in 0..stacks.len() {
-        let stack = &mut stacks[place];
+    for index in 0..stacks.len() {
+        let stack = &mut stacks[index];
         stack.top = free.max(stack.lane - stack.height() + STACK_GAP_EM);
         if stack.top > free {
-            first = place;
+            first = index;
         }
         free = stack.top + stack.height() + STACK_GAP_EM;
         if free > end + STACK_GAP_EM {
-            let foldable = (first..=place).filter(|&it| stacks[it].folded.max(1) < stacks[it].messages.len());
+            let foldable = (first..=index).filter(|&it| stacks[it].folded.max(1) < stacks[it].messages.len());
             if let Some(fullest) = foldable.max_by_key(|&it| stacks[it].messages.len() - stacks[it].folded) {
                 return Some(fullest);
             }

@@ -309,8 +309,8 @@ fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> H
         let actions = actions.clone();
         Callback::from(move |event: Event| actions.act(Intervention::Rename(node, dom::value(&event))))
     };
-    let place = lanes.iter().position(|&other| other == node).unwrap_or(0);
-    let order = |by: isize| actions.on_view_action(ViewAction::Order(moved(lanes, place, by)));
+    let index = lanes.iter().position(|&other| other == node).unwrap_or(0);
+    let order = |by: isize| actions.on_view_action(ViewAction::Order(moved(lanes, index, by)));
     let onhide = {
         let actions = actions.clone();
         Callback::from(move |_| {
@@ -322,8 +322,8 @@ fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> H
         <div class="menu-lane">
             <label class="value-row"><span>{ "called" }</span><input type="text" maxlength="20" value={name.to_owned()} {onchange} /></label>
             <span class="row">
-                { Button::new(Sign::Up, "Move the lane up", order(-1)).disabled(place == 0).html() }
-                { Button::new(Sign::Down, "Move the lane down", order(1)).disabled(place + 1 == lanes.len()).html() }
+                { Button::new(Sign::Up, "Move the lane up", order(-1)).disabled(index == 0).html() }
+                { Button::new(Sign::Down, "Move the lane down", order(1)).disabled(index + 1 == lanes.len()).html() }
                 { Button::new(Sign::Eye, "Hide the lane", onhide).text("Hide").html() }
             </span>
         </div>

@@ -122,7 +122,7 @@ fn selector(target: Target) -> String {
 /// Hides the selected shapes, and returns them.
 fn hide(root: &Element, selector: &str) -> Vec<Element> {
     let Ok(found) = root.query_selector_all(selector) else { return Vec::new() };
-    let shapes = (0..found.length()).filter_map(|place| found.get(place)?.dyn_into::<Element>().ok());
+    let shapes = (0..found.length()).filter_map(|index| found.get(index)?.dyn_into::<Element>().ok());
     shapes.filter(|shape| shape.set_attribute("visibility", "hidden").is_ok()).collect()
 }
 

@@ -147,39 +147,39 @@ fn Lanes(props: &LanesProps) -> Html {
     let items: Vec<Item> = props.motif.0.iter().copied().chain(dragged).collect();
     html! {
         <div class="pad" ref={node.clone()} {onpointerdown} {onpointermove} {onpointerup} {onpointerleave}>
-            <div>{ for (0..lanes).map(|place| lane(place, sender, press(place, true), press(place, false))) }</div>
-            <svg aria-hidden="true">{ for items.iter().enumerate().map(|(place, &item)| mark(item, place, items.len())) }</svg>
+            <div>{ for (0..lanes).map(|index| lane(index, sender, press(index, true), press(index, false))) }</div>
+            <svg aria-hidden="true">{ for items.iter().enumerate().map(|(index, &item)| mark(item, index, items.len())) }</svg>
         </div>
     }
 }
 
 /// Renders a lane and its letter. Once a sender is chosen, clicking either makes this lane the receiver.
 fn lane(
-    place: usize,
+    index: usize,
     sender: Option<usize>,
     onletter: Callback<MouseEvent>,
     online: Callback<MouseEvent>,
 ) -> Html {
-    let (name, is_sender) = (LANES[place], sender == Some(place));
+    let (name, is_sender) = (LANES[index], sender == Some(index));
     let (letter, line) = match sender {
         Some(_) if !is_sender => (format!("Message to {name}"), format!("End the message on {name}")),
         Some(_) => (format!("Message from {name}"), "Cancel the message".to_owned()),
         None => (format!("Message from {name}"), format!("Add an event on {name}")),
     };
     html! {
-        <div key={place} class="pad-lane">
+        <div key={index} class="pad-lane">
             <button type="button" class="button" title={letter.clone()} aria-label={letter} aria-pressed={is_sender.to_string()} onclick={onletter}>{ name }</button>
             <button type="button" class="pad-line" aria-label={line} onclick={online} />
         </div>
     }
 }
 
-fn mark(item: Item, place: usize, count: usize) -> Html {
-    let left = format!("{}%", (place * 100 + 50) / count.max(5));
+fn mark(item: Item, index: usize, count: usize) -> Html {
+    let left = format!("{}%", (index * 100 + 50) / count.max(5));
     let (from, to) =
         (item.from * LANE_HEIGHT_PX + LANE_HEIGHT_PX / 2, item.to * LANE_HEIGHT_PX + LANE_HEIGHT_PX / 2);
     let back = if to > from { -10 } else { 10 };
     let arrow =
         if item.is_local() { String::new() } else { format!("M0 {from}V{to}m-5 {back}L0 {to}l5 {back}") };
-    html! { <svg key={place} x={left}><circle cy={from.to_string()} r="4.5" /><path d={arrow} /></svg> }
+    html! { <svg key={index} x={left}><circle cy={from.to_string()} r="4.5" /><path d={arrow} /></svg> }
 }

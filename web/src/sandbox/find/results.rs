@@ -52,7 +52,7 @@ pub fn Results(props: &ResultsProps) -> Html {
         Err(_) => Rc::default(),
     };
     use_steps(&actions, run, &props.search, &found, props.pick);
-    let place = place(&*run.session(), &found, props.pick).ok();
+    let index = index_of(&*run.session(), &found, props.pick).ok();
     let step = |back| {
         let view_state = actions.view_state.clone();
         Callback::from(move |_: MouseEvent| view_state.dispatch(ViewAction::Search(SearchAction::Step(back))))
@@ -67,9 +67,9 @@ pub fn Results(props: &ResultsProps) -> Html {
             }
         }
         Ok(_) => {
-            let count = match (place, found.len()) {
+            let count = match (index, found.len()) {
                 (_, 0) => "none".to_owned(),
-                (Some(place), count) => format!("{} of {}", grouped(place as u64 + 1), grouped(count as u64)),
+                (Some(index), count) => format!("{} of {}", grouped(index as u64 + 1), grouped(count as u64)),
                 (None, count) => grouped(count as u64),
             };
             let none = found.is_empty();
@@ -97,7 +97,7 @@ fn use_outcome(run: &Run, until: Key, text: &AttrValue) -> Rc<Outcome> {
 }
 
 /// Returns `Ok` with the selection's index in `found`, or `Err` with the number of results before it.
-fn place(session: &dyn Session, found: &[EventId], pick: Option<Pick>) -> Result<usize, usize> {
+fn index_of(session: &dyn Session, found: &[EventId], pick: Option<Pick>) -> Result<usize, usize> {
     let key = |id: EventId| session.trace().event(id).map(|event| event.key);
     let picked = pick.and_then(|pick| pick.event(session.trace())).and_then(key);
     found.binary_search_by_key(&picked, |&id| key(id))
@@ -115,11 +115,11 @@ fn use_steps(actions: &Actions, run: &Run, search: &Search, found: &Rc<Vec<Event
                 return;
             }
             actions.view_state.dispatch(ViewAction::Search(SearchAction::Gone(*steps)));
-            let place = place(&*run.session(), found, pick);
-            let next = match (place, back) {
-                (Ok(place), false) => place + 1,
-                (Err(place), false) => place,
-                (Ok(place) | Err(place), true) => place + found.len() - 1,
+            let index = index_of(&*run.session(), found, pick);
+            let next = match (index, back) {
+                (Ok(index), false) => index + 1,
+                (Err(index), false) => index,
+                (Ok(index) | Err(index), true) => index + found.len() - 1,
             };
             let next = found[next % found.len()];
             actions.pick.set(Some(Pick::Event(next)));

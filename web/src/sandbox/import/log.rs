@@ -134,9 +134,9 @@ fn expression_picker(event: &UseStateHandle<String>) -> Html {
 }
 
 fn choices(executions: &[Recorded]) -> impl Iterator<Item = (AttrValue, AttrValue)> + '_ {
-    executions.iter().enumerate().map(|(place, execution)| {
-        let name = name_of(execution, place);
-        (place.to_string().into(), format!("{name}: {}", extent(&execution.trace)).into())
+    executions.iter().enumerate().map(|(index, execution)| {
+        let name = name_of(execution, index);
+        (index.to_string().into(), format!("{name}: {}", extent(&execution.trace)).into())
     })
 }
 

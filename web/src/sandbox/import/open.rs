@@ -31,8 +31,8 @@ pub struct Wanted {
     pub second: Option<usize>,
 }
 
-pub fn name_of(execution: &Recorded, place: usize) -> String {
-    execution.name.clone().unwrap_or_else(|| format!("execution {}", place + 1))
+pub fn name_of(execution: &Recorded, index: usize) -> String {
+    execution.name.clone().unwrap_or_else(|| format!("execution {}", index + 1))
 }
 
 /// Returns whether an execution is being opened, and the callback that opens one. `name` is the file's name. Unmounting
@@ -62,8 +62,8 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: ImportTarget
     let Wanted { executions, chosen, second } = wanted;
     let Some(execution) = executions.get(*chosen).or(executions.first()) else { return };
     let opened = read(execution, file).await;
-    let second = match second.and_then(|place| Some((executions.get(place)?, place))) {
-        Some((other, place)) if place != *chosen => Some((read(other, file).await, name_of(other, place))),
+    let second = match second.and_then(|index| Some((executions.get(index)?, index))) {
+        Some((other, index)) if index != *chosen => Some((read(other, file).await, name_of(other, index))),
         _ => None,
     };
     // Load the code for recordings first, so that the run opens synchronously and does not erase the notes reported

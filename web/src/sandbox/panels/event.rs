@@ -125,9 +125,9 @@ fn span(actions: &Actions, run: &Run, id: EventId) -> Html {
     };
     let request = request_of(&*session, id).filter(|&request| request != id);
     let attributes = session.spans().span(id).map(|span| span.attributes).unwrap_or_default();
-    let row = |(place, line): (usize, &str)| {
+    let row = |(index, line): (usize, &str)| {
         let (key, value) = line.split_once('=').unwrap_or((line, ""));
-        html! { <div key={place.to_string()}><dt>{ key }</dt><dd>{ value }</dd></div> }
+        html! { <div key={index.to_string()}><dt>{ key }</dt><dd>{ value }</dd></div> }
     };
     html! {
         <>
@@ -303,11 +303,11 @@ fn effects(
         html! { <li key={format!("crash{after}")} class="crash-here">{ button.html() }</li> }
     };
     let mut rows: Vec<Html> = Vec::new();
-    for (place, effect) in explained.effects.iter().enumerate() {
+    for (index, effect) in explained.effects.iter().enumerate() {
         if **choosing {
-            rows.push(crash(place));
+            rows.push(crash(index));
         }
-        rows.push(html! { <li key={format!("effect{place}")} class="effect">{ effect }</li> });
+        rows.push(html! { <li key={format!("effect{index}")} class="effect">{ effect }</li> });
     }
     if **choosing {
         rows.push(crash(explained.effects.len()));

@@ -145,10 +145,10 @@ fn Until(props: &JumpProps) -> Html {
     let named = |node: &NodeId| (node.to_string().into(), words::name(&doc.scenario, *node).into());
     let choices: Vec<(AttrValue, AttrValue)> = servers.iter().map(named).collect();
     // Fields can share a name. List it once, and match any of them.
-    let is_first = |place: usize| fields[..place].iter().all(|(name, _)| *name != fields[place].0);
+    let is_first = |index: usize| fields[..index].iter().all(|(name, _)| *name != fields[index].0);
     let names: Vec<(AttrValue, AttrValue)> = (0..fields.len())
-        .filter(|&place| is_first(place))
-        .map(|place| (fields[place].0.into(), fields[place].0.into()))
+        .filter(|&index| is_first(index))
+        .map(|index| (fields[index].0.into(), fields[index].0.into()))
         .collect();
     html! {
         <form class="menu-form" aria-label="Run until" {onsubmit}>

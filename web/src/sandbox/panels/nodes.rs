@@ -97,17 +97,17 @@ fn Card(props: &CardProps) -> Html {
 
 /// `programmed` is the node, if its fields are a program's variables.
 fn fields(view: &View, old: Option<&View>, programmed: Option<NodeId>) -> Html {
-    let field = |(place, field): (usize, &lightcone_sim::protocol::Field)| {
+    let field = |(index, field): (usize, &lightcone_sim::protocol::Field)| {
         // Fields can share a name, such as the round-trip time to each peer, so pair them by occurrence.
         let same = |other: &&lightcone_sim::protocol::Field| other.name == field.name;
-        let nth = view.fields[..place].iter().filter(same).count();
+        let nth = view.fields[..index].iter().filter(same).count();
         let was = old.and_then(|old| old.fields.iter().filter(same).nth(nth));
         let was = was.filter(|was| was.value != field.value).map(|was| was.value.clone());
         html! {
-            <div key={place} class={classes!("field", was.is_some().then_some("changed"))} data-field={field.name}>
+            <div key={index} class={classes!("field", was.is_some().then_some("changed"))} data-field={field.name}>
                 <dt>
                     if let Some(node) = programmed {
-                        <Variable {node} {place} name={field.name} />
+                        <Variable {node} {index} name={field.name} />
                     } else {
                         { field.name }
                     }

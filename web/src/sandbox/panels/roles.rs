@@ -52,9 +52,9 @@ fn colours(all: &[Held]) -> Vec<&'static str> {
     let mut thick = ["active", "other"].into_iter();
     let mut thin = ["other", "further"].into_iter();
     let last = all.len().saturating_sub(1);
-    let colours = all.iter().enumerate().map(|(place, held)| match held {
+    let colours = all.iter().enumerate().map(|(index, held)| match held {
         Held { role: DOWN, .. } => "down",
-        _ if place == last => "first",
+        _ if index == last => "first",
         Held { is_thick: true, .. } => thick.next().unwrap_or("further"),
         Held { .. } => thin.next().unwrap_or("further"),
     });
@@ -63,14 +63,15 @@ fn colours(all: &[Held]) -> Vec<&'static str> {
 
 /// Counts the servers in each role at each sample. The most common initial role comes last.
 fn counts(trace: &Trace, until: Ns) -> Vec<Held> {
-    let moment = |place: usize| Ns((until.0 as u128 * (place as u128 + 1) / TIME_SAMPLES as u128) as u64);
+    let moment =
+        |position: usize| Ns((until.0 as u128 * (position as u128 + 1) / TIME_SAMPLES as u128) as u64);
     let mut all: Vec<Held> = Vec::new();
     for (node, lane) in trace.lanes().filter(|(node, _)| !node.is_client()) {
         let time = |index: u32| trace.event(EventId { node, index }).map_or(Ns::ZERO, |event| event.at());
         let mut changes = lane.statuses.iter().peekable();
         let (mut role, mut is_thick) = (DOWN, false);
-        for place in 0..TIME_SAMPLES {
-            while let Some((_, status)) = changes.next_if(|(index, _)| time(*index) <= moment(place)) {
+        for position in 0..TIME_SAMPLES {
+            while let Some((_, status)) = changes.next_if(|(index, _)| time(*index) <= moment(position)) {
                 (role, is_thick) =
                     status.map_or((DOWN, false), |status| (status.role, status.weight == Weight::Thick));
             }
@@ -79,7 +80,7 @@ fn counts(trace: &Trace, until: Ns) -> Vec<Held> {
                 all.push(Held { role, is_thick, counts: vec![0; TIME_SAMPLES] });
                 all.len() - 1
             });
-            all[at].counts[place] += 1;
+            all[at].counts[position] += 1;
         }
     }
     all.sort_by_key(|held| (held.counts[0], held.role));

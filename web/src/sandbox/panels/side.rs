@@ -123,9 +123,9 @@ pub fn Side(props: &SideProps) -> Html {
     let shows = |name: &str| offers(name) && (!props.narrow || front == name);
     // Keep the Explore and hunt panels mounted while hidden, so that their searches and results survive.
     let kept = use_mut_ref(|| [false; 2]);
-    let keeps = |place: usize, name: &str| {
-        let keeps = shows(name) || (has(name) && kept.borrow()[place]);
-        kept.borrow_mut()[place] = keeps && !(shows(name) && folded(props, name));
+    let keeps = |index: usize, name: &str| {
+        let keeps = shows(name) || (has(name) && kept.borrow()[index]);
+        kept.borrow_mut()[index] = keeps && !(shows(name) && folded(props, name));
         keeps
     };
     let (keeps_explore, keeps_hunt) = (keeps(0, "explore"), keeps(1, "hunt"));

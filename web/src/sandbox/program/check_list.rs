@@ -24,10 +24,10 @@ pub fn CheckList(CheckListProps { report, open, onopen }: &CheckListProps) -> Ht
     let unfolded = use_state_eq(|| None::<usize>);
     let unfolded_item = use_reveal(*unfolded, |_, unfolded| unfolded.is_some());
 
-    let item = |(place, part): (usize, &PartReport)| {
-        let open_case = open.filter(|open| open.part == place);
-        let is_hunt = place + 1 == report.parts.len();
-        let is_chosen = *unfolded == Some(place);
+    let item = |(index, part): (usize, &PartReport)| {
+        let open_case = open.filter(|open| open.part == index);
+        let is_hunt = index + 1 == report.parts.len();
+        let is_chosen = *unfolded == Some(index);
         let has_cases = !is_hunt && (open.is_none() || is_chosen);
 
         let named_case =
@@ -41,17 +41,17 @@ pub fn CheckList(CheckListProps { report, open, onopen }: &CheckListProps) -> Ht
             } else {
                 describe_case_counts(part, state)
             },
-            failure: open_case.or(first_failure(report, place)),
+            failure: open_case.or(first_failure(report, index)),
             is_open: open_case.is_some() && !has_cases,
         };
 
         let unfolded = unfolded.setter();
-        let toggle = Callback::from(move |_| unfolded.set((!is_chosen).then_some(place)));
+        let toggle = Callback::from(move |_| unfolded.set((!is_chosen).then_some(index)));
         let sign = if is_chosen { Sign::Up } else { Sign::Down };
         let fold = Button::new(sign, format!("Scenarios of “{}”", part.name), toggle);
 
         let case_item = |(number, case): (usize, &CaseReport)| {
-            let id = CaseId { part: place, case: number };
+            let id = CaseId { part: index, case: number };
             let state = State::of(&case.verdict);
             let row = Row {
                 state,

@@ -9,8 +9,8 @@ use crate::base::dom;
 
 /// Renders plain text in which code stands between backticks.
 pub fn with_code(text: &str) -> Html {
-    let piece = |(place, piece): (usize, &str)| {
-        if place % 2 == 1 {
+    let piece = |(index, piece): (usize, &str)| {
+        if index % 2 == 1 {
             html! { <code translate="no">{ piece }</code> }
         } else {
             html! { { piece } }

@@ -94,7 +94,7 @@ fn NewProtocol() -> Html {
         examples
             .iter()
             .enumerate()
-            .map(|(place, (title, _))| (place.to_string(), (*title).to_owned(), "Start from")),
+            .map(|(index, (title, _))| (index.to_string(), (*title).to_owned(), "Start from")),
     );
     let problems = (1..).zip(NAMES.iter().filter_map(|name| Problem::named(name)));
     rows.extend(problems.map(|(number, problem): (usize, _)| {

@@ -95,18 +95,18 @@ pub fn use_tabs(
 
 impl Tabs {
     pub fn html(&self) -> Html {
-        let buttons = (0..self.offered.len()).map(|place| self.button(place));
+        let buttons = (0..self.offered.len()).map(|index| self.button(index));
         html! { <div class="bench-tabs" role="tablist" aria-label="Workbench">{ for buttons }</div> }
     }
 
-    fn button(&self, place: usize) -> Html {
+    fn button(&self, index: usize) -> Html {
         let offered = self.offered.clone();
         let show = self.show.clone();
         let onkeydown = move |event: KeyboardEvent| {
             let count = offered.len();
             let next = match event.key().as_str() {
-                "ArrowLeft" => (place + count - 1) % count,
-                "ArrowRight" => (place + 1) % count,
+                "ArrowLeft" => (index + count - 1) % count,
+                "ArrowRight" => (index + 1) % count,
                 "Home" => 0,
                 "End" => count - 1,
                 _ => return,
@@ -116,7 +116,7 @@ impl Tabs {
             dom::focus(&format!(".bench-tabs > :nth-child({})", next + 1));
         };
 
-        let tab = self.offered[place];
+        let tab = self.offered[index];
         let is_shown = tab == self.shown;
         html! {
             <button type="button" role="tab" aria-selected={is_shown.to_string()} tabindex={if is_shown { "0" } else { "-1" }}

@@ -17,13 +17,13 @@ use crate::state::words;
 pub struct VariableProps {
     pub node: NodeId,
     /// The variable's place among the fields of the node's view.
-    pub place: usize,
+    pub index: usize,
     pub name: &'static str,
 }
 
 /// A variable's name. It is a button while the editor is there to show the line.
 #[component]
-pub fn Variable(&VariableProps { node, place, name }: &VariableProps) -> Html {
+pub fn Variable(&VariableProps { node, index: place, name }: &VariableProps) -> Html {
     let actions = use_actions();
     let view_state = use_store(&actions.view_state);
     let doc = use_store_by(&actions.doc, |doc| doc.branches.shown().is_some());
@@ -67,10 +67,10 @@ pub fn use_origin(actions: &Actions, run: &Run, explained: Option<EventId>) -> O
 
 /// Moves the playhead to the event that last changed a variable. If `is_repeated`, skips the change that is already
 /// shown, and goes to the one before.
-fn go_to_change(actions: &Actions, node: NodeId, place: usize, is_repeated: bool) -> Option<Origin> {
+fn go_to_change(actions: &Actions, node: NodeId, position: usize, is_repeated: bool) -> Option<Origin> {
     let doc = actions.doc.get();
     let session = doc.run.session();
-    let field = session.node(node, doc.now)?.view?.fields.into_iter().nth(place)?;
+    let field = session.node(node, doc.now)?.view?.fields.into_iter().nth(position)?;
     let key = |event| session.trace().event(event).map(|event| event.key);
 
     let index = session.trace().node_count_until(node, doc.now) - u32::from(is_repeated);
@@ -85,7 +85,7 @@ fn go_to_change(actions: &Actions, node: NodeId, place: usize, is_repeated: bool
     let variable = format!("{}'s {}", words::name(&doc.scenario, node), field.name);
     let line = change.and_then(|change| change.line);
     Some(Origin {
-        request: Request::LastChange(node, place),
+        request: Request::LastChange(node, position),
         run: doc.run.clone(),
         event: change.map(|change| change.event).or(doc.last_event()),
         line: line.map(|line| line as usize),

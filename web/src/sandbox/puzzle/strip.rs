@@ -15,7 +15,7 @@ const UNSAVED: &str = "This browser does not save your moves: its storage is ful
 
 pub(super) fn strip(play: &Play<'_>) -> Html {
     let puzzle = &play.game.referee.puzzle;
-    let hint = play.hints.checked_sub(1).and_then(|place| puzzle.hints.get(place));
+    let hint = play.hints.checked_sub(1).and_then(|index| puzzle.hints.get(index));
     let (class, lead, text) = match (play.verdict, play.solved_in(), hint) {
         (Err(why), ..) => ("wrong", "That does not count.".to_owned(), format!("Undo it, or retry: {why}.")),
         (Ok(_), Some(count), _) => ("solved", success(play, count), puzzle.lesson.clone()),

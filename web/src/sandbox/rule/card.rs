@@ -91,9 +91,9 @@ fn Folded(FoldedProps { section }: &FoldedProps) -> Html {
 fn rules(section: &Section) -> Html {
     let rule = |lines: &Vec<Line>| {
         // If adjacent lines belong to the same rule that can be switched off, only the first gets the button.
-        let row = |(place, own): (usize, &Line)| {
+        let row = |(index, own): (usize, &Line)| {
             let is_first =
-                |switch: &&Switch| lines[..place].last().is_none_or(|above| !above.switches.contains(switch));
+                |switch: &&Switch| lines[..index].last().is_none_or(|above| !above.switches.contains(switch));
             let buttons = own
                 .switches
                 .iter()

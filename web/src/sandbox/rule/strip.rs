@@ -68,17 +68,17 @@ fn deciding_lines(sections: &[Section]) -> Vec<Line> {
     let rules: Vec<Vec<&Line>> = rules.map(|rule| rule.iter().filter(|line| line.is_lit).collect()).collect();
 
     let branches = rules.iter().flat_map(|lit| {
-        let is_taken = move |&place: &usize| {
-            place == 0 || lit.get(place + 1).is_some_and(|next| next.depth > lit[place].depth || next.is_else)
+        let is_taken = move |&index: &usize| {
+            index == 0 || lit.get(index + 1).is_some_and(|next| next.depth > lit[index].depth || next.is_else)
         };
-        (0..lit.len()).filter(is_taken).map(move |place| (lit, place))
+        (0..lit.len()).filter(is_taken).map(move |index| (lit, index))
     });
     let best =
-        branches.max_by_key(|&(lit, place)| lit[place].depth + usize::from(lit[place].verdict.is_some()));
-    let Some((lit, place)) = best else { return Vec::new() };
+        branches.max_by_key(|&(lit, index)| lit[index].depth + usize::from(lit[index].verdict.is_some()));
+    let Some((lit, index)) = best else { return Vec::new() };
 
-    let starts = (0..=place).filter(|&start| !lit[start].is_else);
-    let around = starts.filter_map(|start| Some(block(&lit[start..])).filter(|it| start + it.len() > place));
+    let starts = (0..=index).filter(|&start| !lit[start].is_else);
+    let around = starts.filter_map(|start| Some(block(&lit[start..])).filter(|it| start + it.len() > index));
     let fits = |lines: &Vec<Line>| {
         lines.iter().map(|line| width(line, lines[0].depth).div_ceil(COLUMNS)).sum::<usize>() <= ROWS
     };

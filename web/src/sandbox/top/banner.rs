@@ -47,9 +47,9 @@ pub fn with_code(text: &str) -> Html {
     if text.matches('`').count() % 2 == 1 {
         return text.into();
     }
-    let part = |(place, part): (usize, &str)| match place % 2 {
-        0 => html! { <span key={place}>{ part }</span> },
-        _ => html! { <code key={place} translate="no">{ part }</code> },
+    let part = |(index, part): (usize, &str)| match index % 2 {
+        0 => html! { <span key={index}>{ part }</span> },
+        _ => html! { <code key={index} translate="no">{ part }</code> },
     };
     text.split('`').enumerate().map(part).collect()
 }

@@ -114,9 +114,9 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, pop: &Option<Pop>) -> Htm
     let mut choices: Vec<(AttrValue, AttrValue)> =
         entries.iter().map(|entry| (entry.name.into(), entry.title.into())).collect();
     let mut groups: Vec<AttrValue> = entries.iter().map(|entry| group(entry).into()).collect();
-    if let Some(place) = entries.iter().position(|entry| entry.name == "lww") {
-        choices.insert(place, (LOGICAL_CLOCKS.into(), "Logical clocks: Lamport, vector".into()));
-        groups.insert(place, groups[place].clone());
+    if let Some(index) = entries.iter().position(|entry| entry.name == "lww") {
+        choices.insert(index, (LOGICAL_CLOCKS.into(), "Logical clocks: Lamport, vector".into()));
+        groups.insert(index, groups[index].clone());
     }
     if let Some(title) = &recorded {
         choices.insert(0, (scenario.protocol.clone().into(), title.clone()));

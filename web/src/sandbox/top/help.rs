@@ -90,9 +90,9 @@ lazy::chunk! {
 }
 
 fn help(is_hosted: bool) -> Html {
-    let key = |(place, (keys, does)): (usize, &(&'static str, &'static str))| {
+    let key = |(index, (keys, does)): (usize, &(&'static str, &'static str))| {
         html! {
-            <div key={place.to_string()} class="key-row">
+            <div key={index.to_string()} class="key-row">
                 <dt>{ for keys.split(", ").map(|one| html! { <kbd key={one} translate="no">{ dom::shortcut(one) }</kbd> }) }</dt>
                 <dd>{ *does }</dd>
             </div>

@@ -94,7 +94,7 @@ pub fn options(shown: &Options) -> Html {
             <div class="ticks">{ for kinds(&shown.doc).iter().map(|kind| kind_tick(&actions.view_state, view_state, kind)) }</div>
             <h3>{ "Lanes" }</h3>
             <div class="ticks">{ for groups(&shown.doc.scenario).into_iter().map(|group| group_tick(actions, shown, group)) }</div>
-            <ol class="lane-list">{ for (0..shown.lanes.len()).map(|place| lane_row(actions, shown, place)) }</ol>
+            <ol class="lane-list">{ for (0..shown.lanes.len()).map(|index| lane_row(actions, shown, index)) }</ol>
         </Sheet>
     }
 }
@@ -177,29 +177,29 @@ fn group_tick(actions: &Actions, shown: &Options, Group { name, nodes }: Group) 
     }
 }
 
-fn lane_row(actions: &Actions, shown: &Options, place: usize) -> Html {
-    let node = shown.lanes[place];
+fn lane_row(actions: &Actions, shown: &Options, index: usize) -> Html {
+    let node = shown.lanes[index];
     let name = words::name(&shown.doc.scenario, node);
     let hidden = shown.view_state.view.hidden_nodes.contains(&node);
     let onchange = {
         let view_state = actions.view_state.clone();
         Callback::from(move |event: Event| view_state.dispatch(ViewAction::Lane(node, !dom::ticked(&event))))
     };
-    let moved = |by: isize| actions.on_view_action(ViewAction::Order(moved(&shown.lanes, place, by)));
+    let moved = |by: isize| actions.on_view_action(ViewAction::Order(moved(&shown.lanes, index, by)));
     html! {
         <li key={node.to_string()} class="row">
             <label class="tick"><input type="checkbox" checked={!hidden} {onchange} /><span translate="no">{ name.clone() }</span></label>
-            { Button::new(Sign::Up, format!("Move {name} up"), moved(-1)).class("quiet").disabled(place == 0).html() }
-            { Button::new(Sign::Down, format!("Move {name} down"), moved(1)).class("quiet").disabled(place + 1 == shown.lanes.len()).html() }
+            { Button::new(Sign::Up, format!("Move {name} up"), moved(-1)).class("quiet").disabled(index == 0).html() }
+            { Button::new(Sign::Down, format!("Move {name} down"), moved(1)).class("quiet").disabled(index + 1 == shown.lanes.len()).html() }
         </li>
     }
 }
 
-pub fn moved(lanes: &[NodeId], place: usize, by: isize) -> Vec<NodeId> {
+pub fn moved(lanes: &[NodeId], index: usize, by: isize) -> Vec<NodeId> {
     let mut lanes = lanes.to_vec();
-    let to = place.saturating_add_signed(by).min(lanes.len().saturating_sub(1));
-    if place < lanes.len() {
-        let node = lanes.remove(place);
+    let to = index.saturating_add_signed(by).min(lanes.len().saturating_sub(1));
+    if index < lanes.len() {
+        let node = lanes.remove(index);
         lanes.insert(to, node);
     }
     lanes

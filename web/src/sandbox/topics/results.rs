@@ -101,6 +101,6 @@ fn move_focus(event: &KeyboardEvent) -> Option<()> {
     let row = event.target_dyn_into::<Element>()?;
     let visible = ":is(section, [open]) > ul > li > :first-child, details:not([hidden]) > summary";
     let rows = row.closest(".topics").ok()??.query_selector_all(visible).ok()?;
-    let place = (0..rows.length()).find(|&place| row.is_same_node(rows.get(place).as_ref()))?;
-    rows.get(place.checked_add_signed(by)?)?.dyn_into::<HtmlElement>().ok()?.focus().ok()
+    let index = (0..rows.length()).find(|&index| row.is_same_node(rows.get(index).as_ref()))?;
+    rows.get(index.checked_add_signed(by)?)?.dyn_into::<HtmlElement>().ok()?.focus().ok()
 }

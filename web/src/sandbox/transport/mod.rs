@@ -173,17 +173,17 @@ fn beat_scrubber(actions: &Actions) -> Html {
     let start = doc.demo_stops().is_empty().then_some(Key::end_of(Ns::ZERO));
     let beats: Vec<Key> = start.into_iter().chain(doc.beats()).collect();
     let last = beats.len() - 1;
-    let place = beats.partition_point(|&beat| beat <= doc.now).saturating_sub(1);
+    let index = beats.partition_point(|&beat| beat <= doc.now).saturating_sub(1);
 
     let actions = actions.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(&beat) = dom::written(&event).parse().ok().and_then(|place: usize| beats.get(place)) {
+        if let Some(&beat) = dom::written(&event).parse().ok().and_then(|index: usize| beats.get(index)) {
             actions.go(beat);
         }
     });
     html! {
-        <input type="range" class="scrubber" min="0" max={last.to_string()} step="1" value={place.to_string()} {oninput}
-            ~style={format!("--share: {}%; --gaps: none", 100 * place / last.max(1))} aria-label="Moment of the run" aria-valuetext={format!("beat {place} of {last}")} />
+        <input type="range" class="scrubber" min="0" max={last.to_string()} step="1" value={index.to_string()} {oninput}
+            ~style={format!("--share: {}%; --gaps: none", 100 * index / last.max(1))} aria-label="Moment of the run" aria-valuetext={format!("beat {index} of {last}")} />
     }
 }
 

@@ -122,8 +122,8 @@ fn row(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>, rest: Html) -> 
             Button::new(sign, format!("{text}…"), actions.toggling(pop, &opens)).text(text.to_owned());
         button.hint(hint).expanded(pop.as_ref() == Some(&opens))
     };
-    let call = |(place, call): (usize, Verb)| {
-        let class = if place == 0 && awaits_call { MAIN_CALL } else { "call-key" };
+    let call = |(index, call): (usize, Verb)| {
+        let class = if index == 0 && awaits_call { MAIN_CALL } else { "call-key" };
         verb(Sign::Pen, &call.name, "then click a server", Pop::Call(call.clone())).class(class).html()
     };
 

@@ -98,11 +98,11 @@ pub fn Table(props: &ViewProps) -> Html {
     let gap = |rows: usize, key: &'static str| {
         html! { <tr {key} class="gap" aria-hidden="true" ~style={format!("height: {}px", rows as f64 * height)} hidden={rows == 0}><td colspan={columns} /></tr> }
     };
-    let row = |place: usize| Row { place, now: here, picked }.html(&actions, doc, rows.0[place]);
+    let row = |index: usize| Row { index, now: here, picked }.html(&actions, doc, rows.0[index]);
     let lasts =
         session.trace().order().iter().take(LOOKED_AT).any(|&id| session.spans().lasted(id).is_some());
-    let in_sight = picked.filter(|place| (first..last).contains(place));
-    let active = in_sight.map(|place| format!("row-{}", rows.0[place]));
+    let in_sight = picked.filter(|index| (first..last).contains(index));
+    let active = in_sight.map(|index| format!("row-{}", rows.0[index]));
     html! {
         <section class="pane" aria-label="Events" data-view="table">
             <div class="toolbar" role="toolbar" aria-label="Diagram">
@@ -289,7 +289,7 @@ fn filters(doc: &OpenDocument, filter: &UseStateHandle<Filter>, lanes: &[NodeId]
     let onsort = Callback::from(change(|filter, sort| filter.sort = sort.parse().ok()));
     let all = |word: &'static str| (AttrValue::from(""), AttrValue::from(word));
     let nodes = lanes.iter().map(|&node| (node.to_string().into(), words::name(&doc.scenario, node).into()));
-    let sorts = SORTS.iter().enumerate().map(|(place, (name, _))| (place.to_string().into(), (*name).into()));
+    let sorts = SORTS.iter().enumerate().map(|(index, (name, _))| (index.to_string().into(), (*name).into()));
     let node = filter.node.map(|node| node.to_string()).unwrap_or_default();
     let sort = filter.sort.map(|sort| sort.to_string()).unwrap_or_default();
     html! {
@@ -301,7 +301,7 @@ fn filters(doc: &OpenDocument, filter: &UseStateHandle<Filter>, lanes: &[NodeId]
 }
 
 struct Row {
-    place: usize,
+    index: usize,
     /// The row of the playhead.
     now: Option<usize>,
     picked: Option<usize>,
@@ -313,7 +313,7 @@ impl Row {
         let trace = session.trace();
         let key = id.to_string();
         let Some(event) = trace.event(id).copied() else { return html! { <tr {key} /> } };
-        let (is_now, is_picked) = (self.now == Some(self.place), self.picked == Some(self.place));
+        let (is_now, is_picked) = (self.now == Some(self.index), self.picked == Some(self.index));
         let is_ahead = event.key > doc.now;
         let description = sentence(&*session, id, known_until(doc));
         let span = session.spans().span(id).unwrap_or_default();
@@ -343,7 +343,7 @@ impl Row {
             Callback::from(move |_| actions.go(event.key))
         };
         html! {
-            <tr {key} id={format!("row-{id}")} {class} aria-rowindex={(self.place + 2).to_string()} aria-selected={if is_picked { "true" } else { "false" }}
+            <tr {key} id={format!("row-{id}")} {class} aria-rowindex={(self.index + 2).to_string()} aria-selected={if is_picked { "true" } else { "false" }}
                 aria-current={is_now.then_some("true")} data-event={id.to_string()} {title} onclick={actions.picking(Some(Pick::Event(id)))} {ondblclick}>
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
                 <td class="who" translate="no">{ words::name(&doc.scenario, id.node) }</td>

@@ -47,9 +47,9 @@ impl OpenDocument {
 
         if let Some(before) = self.before_last_edit() {
             let patch = patch_between(&self.scenario, before);
-            let listed = changes.iter().position(|(_, it)| *it == patch).map(|place| changes.remove(place));
-            let place = if self.has_only_gone_on(before) { faults.min(changes.len()) } else { 0 };
-            changes.insert(place, listed.unwrap_or(("The last edit".to_owned(), patch)));
+            let listed = changes.iter().position(|(_, it)| *it == patch).map(|index| changes.remove(index));
+            let index = if self.has_only_gone_on(before) { faults.min(changes.len()) } else { 0 };
+            changes.insert(index, listed.unwrap_or(("The last edit".to_owned(), patch)));
         }
         changes
     }

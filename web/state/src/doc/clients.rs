@@ -164,7 +164,7 @@ impl OpenDocument {
             self.add(scenario, at, Action::Heal { from: None, to: Some(client) });
         }
 
-        for (place, entry) in self.scenario.script.iter().enumerate() {
+        for (index, entry) in self.scenario.script.iter().enumerate() {
             let Some((_, side)) = self.side(entry, server) else { continue };
             let mut partition = entry.action.clone();
             if let Action::Partition { groups, .. } = &mut partition {
@@ -176,7 +176,7 @@ impl OpenDocument {
             if must_move {
                 self.add(scenario, at, partition);
             } else {
-                scenario.script[place].action = partition;
+                scenario.script[index].action = partition;
             }
         }
     }

@@ -72,9 +72,9 @@ pub fn cut_links(session: &dyn Session, now: Key) -> Vec<Link> {
 
 fn links_between(groups: &[Vec<NodeId>], one_way: bool) -> Vec<Link> {
     let mut links = Vec::new();
-    for (place, group) in groups.iter().enumerate() {
+    for (index, group) in groups.iter().enumerate() {
         for (other, receivers) in groups.iter().enumerate() {
-            if place == other || (one_way && place > 0) {
+            if index == other || (one_way && index > 0) {
                 continue;
             }
             for &from in group {
@@ -124,10 +124,10 @@ pub fn in_force(links: &[Link], scenario: &Scenario) -> String {
         return format!("Cut now: {}. No group hears another.", words::groups(&groups, scenario));
     }
     let mut sentence = String::from("Messages are now lost on these links:");
-    for (place, &(from, to)) in links.iter().enumerate() {
-        let is_same = place > 0 && links[place - 1].0 == from;
+    for (index, &(from, to)) in links.iter().enumerate() {
+        let is_same = index > 0 && links[index - 1].0 == from;
         if !is_same {
-            sentence.push_str(if place > 0 { "; " } else { " " });
+            sentence.push_str(if index > 0 { "; " } else { " " });
             sentence.push_str(&words::name(scenario, from));
             sentence.push_str(" →");
         }

@@ -103,7 +103,7 @@ fn dragged(given: &Scenario, task: &Task) -> Vec<Gesture> {
     while !rest.is_empty() {
         let entry = rest.remove(0);
         let mut until = |end: Action| {
-            rest.iter().position(|later| later.action == end).map_or(beyond, |place| rest.remove(place).at)
+            rest.iter().position(|later| later.action == end).map_or(beyond, |index| rest.remove(index).at)
         };
         let intervention = match entry.action {
             Action::Hold { message } | Action::Release { message } | Action::Deliver { message } => {
@@ -130,12 +130,12 @@ fn sweep_every_challenge_with_a_limit_is_solved_by_buttons_and_by_drags() {
     let (mut count, mut failures) = (0, Vec::new());
     for (id, _) in sample(catalog()) {
         let lab = lab(&id);
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             let Some(task) = step.task.as_ref().filter(has_limit) else { continue };
             count += 1;
-            for way in [task.solution.iter().map(pressed).collect(), dragged(lab.scenario_of(place), task)] {
-                let feedback = feedback(&lab, place + 1, &way);
-                failures.extend(feedback.first().map(|why| format!("{id} {}, {way:?}: {why}", place + 1)));
+            for way in [task.solution.iter().map(pressed).collect(), dragged(lab.scenario_of(index), task)] {
+                let feedback = feedback(&lab, index + 1, &way);
+                failures.extend(feedback.first().map(|why| format!("{id} {}, {way:?}: {why}", index + 1)));
             }
         }
     }

@@ -74,8 +74,8 @@ fn solve(rung: &Rung, referee: &Referee) -> Reader {
     let given = referee.start.moves.clone().unwrap().len();
 
     let mut reader = Reader::of_moves(&rung.puzzle.for_students());
-    for (place, one) in moves.iter().enumerate().skip(given) {
-        let is_within = place > 0 && one.at <= moves[place - 1].end;
+    for (index, one) in moves.iter().enumerate().skip(given) {
+        let is_within = index > 0 && one.at <= moves[index - 1].end;
         if !is_within {
             reader.press(DocumentAction::ToEnd);
         }
@@ -85,7 +85,7 @@ fn solve(rung: &Rung, referee: &Referee) -> Reader {
         }
         make(&mut reader, one, &solution);
 
-        let until = moves.get(place + 1).map_or(Key::end_of(solution.until), PlayedMove::start);
+        let until = moves.get(index + 1).map_or(Key::end_of(solution.until), PlayedMove::start);
         while let Some((id, fate)) = untreated(&reader, &*solved.session(), until) {
             let before = reader.doc.scenario.clone();
             reader.press(DocumentAction::Do(reader.doc.change_of_fate(id, fate).unwrap()));

@@ -29,9 +29,9 @@ fn act(doc: &Rc<OpenDocument>, action: Action) -> Rc<OpenDocument> {
     doc.clone().reduce(DocumentAction::Do(Intervention::Now(action)))
 }
 
-/// Presses the call button at `place`, and clicks `server`.
-fn call(doc: &Rc<OpenDocument>, place: usize, server: NodeId) -> Rc<OpenDocument> {
-    let op = verbs(&doc.scenario)[place].fresh_op(&*doc.run.session());
+/// Presses the call button at `index`, and clicks `server`.
+fn call(doc: &Rc<OpenDocument>, index: usize, server: NodeId) -> Rc<OpenDocument> {
+    let op = verbs(&doc.scenario)[index].fresh_op(&*doc.run.session());
     let after = doc.clone().reduce(DocumentAction::Call { op, server, is_still: true });
     assert_eq!(after.banners.trouble, None, "{}", doc.scenario.protocol);
     assert_same_past(doc, &after);
@@ -78,8 +78,8 @@ fn sweep_every_protocol_is_quiet_until_a_button_calls_or_traffic_begins() {
             entry.info.ops.is_empty() || quiet.scenario.workload.clients == 0,
             "{address}"
         );
-        for place in 0..buttons {
-            let twice = call(&call(&quiet, place, A), place, A);
+        for index in 0..buttons {
+            let twice = call(&call(&quiet, index, A), index, A);
             assert_eq!(calls(&twice).len(), 2, "{address}");
         }
 

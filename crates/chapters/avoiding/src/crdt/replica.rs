@@ -165,8 +165,8 @@ impl Replica {
             }
         }
         let writes: Vec<&Update> = by_time.values().copied().collect();
-        for (place, write) in writes.iter().enumerate() {
-            let replaced = writes[..place].iter().rfind(|earlier| write.after.contains(&earlier.dot));
+        for (index, write) in writes.iter().enumerate() {
+            let replaced = writes[..index].iter().rfind(|earlier| write.after.contains(&earlier.dot));
             accounted.extend(replaced.map(|earlier| earlier.dot));
         }
         accounted.extend(writes.last().map(|winner| winner.dot));

@@ -57,10 +57,10 @@ fn writing(kind: &str, backwards: bool) -> Scenario {
     };
     write(100, 0, "type 0 \"Buy: \"".to_owned());
     for (client, word) in [(0, "milk"), (1, "eggs")] {
-        for (place, letter) in (0..).zip(word.chars()) {
-            let letter = if backwards { word.chars().rev().nth(place).unwrap_or(letter) } else { letter };
-            let index = if backwards { 5 } else { 5 + place };
-            write(500 + 100 * place as u64, client, format!("type {index} {letter}"));
+        for (position, letter) in (0..).zip(word.chars()) {
+            let letter = if backwards { word.chars().rev().nth(position).unwrap_or(letter) } else { letter };
+            let index = if backwards { 5 } else { 5 + position };
+            write(500 + 100 * position as u64, client, format!("type {index} {letter}"));
         }
     }
     scenario

@@ -64,9 +64,9 @@ const BASE: u32 = 1 << 16;
 /// Returns a position between `left` and `right`. An empty path means no bound on that side.
 fn between(left: &Path, right: &Path, by: Dot) -> Path {
     let (mut path, mut right) = (Path::new(), Some(right).filter(|right| !right.is_empty()));
-    for place in 0.. {
-        let low = left.get(place).copied();
-        let high = right.and_then(|right| right.get(place)).copied();
+    for index in 0.. {
+        let low = left.get(index).copied();
+        let high = right.and_then(|right| right.get(index)).copied();
         let (least, most) = (low.map_or(0, |low| low.0), high.map_or(BASE, |high| high.0));
         if most > least + 1 {
             path.push((least + 1, by.by, by.count as u32));
@@ -219,16 +219,16 @@ mod tests {
         // Insert in turn at the start, at the end, and right after the first element.
         for count in 2..400_u64 {
             let nothing = Path::new();
-            let place = match count % 3 {
+            let index = match count % 3 {
                 0 => 0,
                 1 => all.len(),
                 _ => 1,
             };
-            let left = place.checked_sub(1).map_or(&nothing, |place| &all[place]);
-            let right = all.get(place).unwrap_or(&nothing);
+            let left = index.checked_sub(1).map_or(&nothing, |index| &all[index]);
+            let right = all.get(index).unwrap_or(&nothing);
             let new = between(left, right, dot((count % 2) as u16, count));
             assert!(*left < new && (right.is_empty() || new < *right), "{left:?} < {new:?} < {right:?}");
-            all.insert(place, new);
+            all.insert(index, new);
         }
     }
 }

@@ -86,8 +86,8 @@ impl Epidemic {
 
         let me = ctx.me();
         let peers = ctx.server_count() as u64 - 1;
-        let place = ctx.pick(peers) as u16;
-        let partner = NodeId::server(if place < ctx.me().number() { place } else { place + 1 });
+        let index = ctx.pick(peers) as u16;
+        let partner = NodeId::server(if index < ctx.me().number() { index } else { index + 1 });
 
         let cycle = ctx.monotonic().0 / self.params.cycle.0;
         if self.params.anti_entropy > 0 && cycle.is_multiple_of(self.params.anti_entropy) {

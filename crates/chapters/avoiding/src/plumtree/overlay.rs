@@ -44,8 +44,8 @@ fn in_a_ring(order: &[u16]) -> Vec<(u16, u16)> {
 
 fn shuffle(order: &mut [u16], attempt: u32) {
     for last in (1..order.len()).rev() {
-        let place = Chance::new(1).pick(NodeId::server(0), attempt, last as u32, last as u64 + 1);
-        order.swap(last, place as usize);
+        let index = Chance::new(1).pick(NodeId::server(0), attempt, last as u32, last as u64 + 1);
+        order.swap(last, index as usize);
     }
 }
 

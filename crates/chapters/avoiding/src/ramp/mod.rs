@@ -198,8 +198,8 @@ pub enum Timer {
 
 /// Returns the server that stores `key`.
 pub fn home(key: &Key, servers: usize) -> NodeId {
-    let place = key.to_string().bytes().map(usize::from).sum::<usize>();
-    NodeId::server((place % servers.max(1)) as u16)
+    let index = key.to_string().bytes().map(usize::from).sum::<usize>();
+    NodeId::server((index % servers.max(1)) as u16)
 }
 
 impl Protocol for Ramp {

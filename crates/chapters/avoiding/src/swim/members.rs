@@ -142,9 +142,9 @@ mod tests {
             standing(0, 0, Health::Dead),
             standing(1, 0, Health::Alive),
         ];
-        for (place, one) in order.iter().enumerate() {
-            for (other_place, other) in order.iter().enumerate() {
-                assert_eq!(one.replaces(*other), place > other_place, "{one:?} after {other:?}");
+        for (index, one) in order.iter().enumerate() {
+            for (other_index, other) in order.iter().enumerate() {
+                assert_eq!(one.replaces(*other), index > other_index, "{one:?} after {other:?}");
             }
         }
     }

@@ -141,16 +141,19 @@ fn an_operation_of_another_type_is_refused() {
 /// is typed first.
 fn typed_at_once(kind: Type, words: [&str; 2], backwards: bool) -> String {
     let params = Params { kind, ..Params::default() };
-    let replicas = [0, 1].map(|place| {
+    let replicas = [0, 1].map(|position| {
         let mut replica = Replica::new(kind);
-        let letters: Vec<char> =
-            if backwards { words[place].chars().rev().collect() } else { words[place].chars().collect() };
+        let letters: Vec<char> = if backwards {
+            words[position].chars().rev().collect()
+        } else {
+            words[position].chars().collect()
+        };
         for (index, letter) in letters.into_iter().enumerate() {
             let op: Op = format!("type {} {letter}", if backwards { 0 } else { index }).parse().unwrap();
             let change = replica.change(kind, &op).unwrap();
-            replica.update(NodeId::server(place as u16), &params, change);
+            replica.update(NodeId::server(position as u16), &params, change);
         }
-        assert_eq!(replica.data.read(kind), words[place]);
+        assert_eq!(replica.data.read(kind), words[position]);
         replica
     });
     merged(kind, &replicas[0], &replicas[1]).data.read(kind).to_string()

@@ -176,7 +176,7 @@ pub(super) struct Summary {
 /// Draws a node's buffered messages, summed over its connections; `None` if it has no connection.
 pub(super) fn picture(ends: &mut dyn Iterator<Item = Summary>) -> Option<Picture> {
     let held = ends.map(|end| [end.in_flight as usize, end.waiting as usize, end.early]);
-    let counts = held.reduce(|sum, more| [0, 1, 2].map(|place| sum[place] + more[place]))?;
+    let counts = held.reduce(|sum, more| [0, 1, 2].map(|index| sum[index] + more[index]))?;
     let counts = counts.into_iter().zip(["unacked", "waiting", "early"]).filter(|(count, _)| *count > 0);
     let item = |(count, what)| Item::new(format!("{count} {what}")).standing(Standing::Tentative);
     Some(Picture::set("buffers", counts.map(item)))

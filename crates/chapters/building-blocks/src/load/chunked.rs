@@ -49,42 +49,42 @@ impl<K, V> Chunked<K, V> {
 
 impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
     /// The index of the chunk in which a key belongs. `shared.len()` stands for the tail.
-    fn place(&self, key: K) -> usize {
+    fn index_of(&self, key: K) -> usize {
         if self.shared.is_empty() {
             return 0;
         }
         self.shared.partition_point(|chunk| chunk.back().is_some_and(|item| item.0 < key))
     }
 
-    fn chunk_mut(&mut self, place: usize) -> &mut Chunk<K, V> {
-        self.shared.get_mut(place).map_or(&mut self.tail, Arc::make_mut)
+    fn chunk_mut(&mut self, index: usize) -> &mut Chunk<K, V> {
+        self.shared.get_mut(index).map_or(&mut self.tail, Arc::make_mut)
     }
 
     /// Returns the index of the key's chunk, and the key's index in that chunk.
     fn find(&self, key: K) -> Option<(usize, usize)> {
-        let place = self.place(key);
-        let chunk = self.shared.get(place).map_or(&self.tail, |chunk| chunk);
+        let index = self.index_of(key);
+        let chunk = self.shared.get(index).map_or(&self.tail, |chunk| chunk);
         if chunk.front()?.0 == key {
-            return Some((place, 0));
+            return Some((index, 0));
         }
-        Some((place, chunk.binary_search_by_key(&key, |item| item.0).ok()?))
+        Some((index, chunk.binary_search_by_key(&key, |item| item.0).ok()?))
     }
 
     pub fn get(&self, key: K) -> Option<&V> {
-        let (place, index) = self.find(key)?;
-        Some(&self.shared.get(place).map_or(&self.tail, |chunk| &**chunk)[index].1)
+        let (position, index) = self.find(key)?;
+        Some(&self.shared.get(position).map_or(&self.tail, |chunk| &**chunk)[index].1)
     }
 
     pub fn get_mut(&mut self, key: K) -> Option<&mut V> {
-        let (place, index) = self.find(key)?;
-        Some(&mut self.chunk_mut(place)[index].1)
+        let (position, index) = self.find(key)?;
+        Some(&mut self.chunk_mut(position)[index].1)
     }
 
     /// Inserts a key, which must not be present yet.
     pub fn insert(&mut self, key: K, value: V) {
         self.len += 1;
-        let place = self.place(key);
-        let chunk = self.chunk_mut(place);
+        let index = self.index_of(key);
+        let chunk = self.chunk_mut(index);
         if chunk.back().is_none_or(|last| last.0 < key) {
             chunk.push_back((key, value));
         } else {
@@ -92,23 +92,23 @@ impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
         }
         if chunk.len() > MAX_CHUNK_ITEMS {
             let lower = chunk.drain(..MAX_CHUNK_ITEMS * 2 / 3).collect();
-            self.shared.insert(place, Arc::new(lower));
+            self.shared.insert(index, Arc::new(lower));
         }
     }
 
-    fn take(&mut self, place: usize, index: usize) -> Option<(K, V)> {
-        let chunk = self.chunk_mut(place);
+    fn take(&mut self, position: usize, index: usize) -> Option<(K, V)> {
+        let chunk = self.chunk_mut(position);
         let item = if index == 0 { chunk.pop_front() } else { chunk.remove(index) }?;
-        if chunk.is_empty() && place < self.shared.len() {
-            self.shared.remove(place);
+        if chunk.is_empty() && position < self.shared.len() {
+            self.shared.remove(position);
         }
         self.len -= 1;
         Some(item)
     }
 
     pub fn remove(&mut self, key: K) -> Option<V> {
-        let (place, index) = self.find(key)?;
-        self.take(place, index).map(|item| item.1)
+        let (position, index) = self.find(key)?;
+        self.take(position, index).map(|item| item.1)
     }
 
     pub fn pop_first(&mut self) -> Option<(K, V)> {

@@ -74,7 +74,7 @@ impl Log {
     pub fn discard_to(&mut self, index: Index) {
         let (Some(term), Some(digest)) = (self.term_at(index), self.digest_at(index)) else { return };
         let mut kept = Stack::default();
-        for slot in self.slots.span(self.place(index.next()).unwrap_or(0), usize::MAX) {
+        for slot in self.slots.span(self.index_of(index.next()).unwrap_or(0), usize::MAX) {
             kept.push(slot.clone());
         }
         (self.discarded, self.before, self.slots) = (index, Tip { term, digest }, kept);
@@ -96,12 +96,12 @@ impl Log {
 
     /// The last change of the cluster's members up to an index.
     pub fn members_at(&self, index: Index) -> Option<&(Index, Arc<Members>)> {
-        let mut changes = (0..self.members.height()).rev().filter_map(|place| self.members.get(place));
+        let mut changes = (0..self.members.height()).rev().filter_map(|position| self.members.get(position));
         changes.find(|(at, _)| *at <= index)
     }
 
     /// Converts a log index to a position in `slots`; `None` if the entry was discarded.
-    fn place(&self, index: Index) -> Option<usize> {
+    fn index_of(&self, index: Index) -> Option<usize> {
         usize::try_from(index.0.checked_sub(self.discarded.0 + 1)?).ok()
     }
 
@@ -115,7 +115,7 @@ impl Log {
     }
 
     fn slot(&self, index: Index) -> Option<&Slot> {
-        self.slots.get(self.place(index)?)
+        self.slots.get(self.index_of(index)?)
     }
 
     pub fn get(&self, index: Index) -> Option<&Entry> {
@@ -164,7 +164,7 @@ impl Log {
 
     /// Deletes the entry at an index and all that follow it (§5.3).
     pub fn delete_from(&mut self, index: Index) {
-        self.slots.truncate(self.place(index).unwrap_or(0));
+        self.slots.truncate(self.index_of(index).unwrap_or(0));
         self.tip =
             self.slots.last().map_or(self.before, |slot| Tip { term: slot.entry.term, digest: slot.digest });
         let last = self.last_index();
@@ -174,7 +174,7 @@ impl Log {
     }
 
     pub fn entries_from(&self, index: Index, limit: u32) -> Vec<Entry> {
-        let from = self.place(index).unwrap_or(0);
+        let from = self.index_of(index).unwrap_or(0);
         self.slots.map_span(from, from.saturating_add(limit as usize), |slot| slot.entry.clone())
     }
 

@@ -234,8 +234,8 @@ impl FromStr for Constraint {
 
 impl fmt::Display for Constraint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, (minus, items)) in self.terms.iter().enumerate() {
-            match (place, minus) {
+        for (index, (minus, items)) in self.terms.iter().enumerate() {
+            match (index, minus) {
                 (0, _) => write!(f, "{items}")?,
                 (_, false) => write!(f, " + {items}")?,
                 (_, true) => write!(f, " - {items}")?,

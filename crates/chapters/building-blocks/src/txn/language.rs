@@ -88,9 +88,9 @@ impl FromStr for Op {
             .or_else(|| spoken::written(text))
             .ok_or("it must be `txn STEP, STEP, …`, as in `txn r x, w x 5`")?;
         let steps = steps.split(',').map(|step| step.trim().parse()).collect::<Result<Vec<Step>, _>>()?;
-        for (place, step) in steps.iter().enumerate() {
+        for (index, step) in steps.iter().enumerate() {
             let unseen = step.looks_at().into_iter().find(|items| {
-                !steps[..place].iter().any(|before| before.touches().is_some_and(|seen| seen.meet(items)))
+                !steps[..index].iter().any(|before| before.touches().is_some_and(|seen| seen.meet(items)))
             });
             if let Some(unseen) = unseen {
                 return Err(format!("`{step}` needs to know `{unseen}`: read it before"));

@@ -116,7 +116,7 @@ impl Account {
                 snapshot: recording.snapshot,
                 from,
                 amount,
-                place: payments.len(),
+                index: payments.len(),
             });
         }
         ctx.report(Fact::Credits { amount, balance: self.books.balance });

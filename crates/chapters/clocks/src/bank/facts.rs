@@ -14,7 +14,7 @@ pub(super) enum AccountFact<'a> {
     CannotPay,
     Pays { payee: NodeId, amount: u64, balance: u64 },
     Credits { amount: u64, balance: u64 },
-    RecordsInFlight { snapshot: Snapshot, from: NodeId, amount: u64, place: usize },
+    RecordsInFlight { snapshot: Snapshot, from: NodeId, amount: u64, index: usize },
     QueuesCall,
     Records { snapshot: Snapshot, via: Option<NodeId>, balance: u64, with_markers: bool },
     ClosesChannel { from: NodeId, recording: &'a Recording },
@@ -39,7 +39,7 @@ impl Fact<Bank> for AccountFact<'_> {
                 to.line("credit")
                     .decision(|| format!("{me} adds {amount} to its balance, and has {balance}."));
             }
-            Self::RecordsInFlight { snapshot, from, amount, place } => {
+            Self::RecordsInFlight { snapshot, from, amount, index: place } => {
                 to.line("in-flight").decision(|| {
                     format!(
                         "{me} records the {amount} as on its way: it has recorded its balance for {snapshot}, and \

@@ -318,12 +318,12 @@ impl Monitor<Chat> for QuestionFirst {
         let reader = seen.event.node;
         let shown = self.shown.or_default(reader);
         let before = std::mem::replace(shown, screen(seen.stable).count());
-        for (place, line) in screen(seen.stable).enumerate().skip(before) {
+        for (index, line) in screen(seen.stable).enumerate().skip(before) {
             if line.which.0 == reader {
                 self.written.insert(line.which, seen.event);
             }
             let Some(question) = line.answers else { continue };
-            if !screen(seen.stable).take(place).any(|earlier| earlier.which == question) {
+            if !screen(seen.stable).take(index).any(|earlier| earlier.which == question) {
                 let text = format!(
                     "{reader} reads {}'s answer to a question of {}'s that it has not read.",
                     line.which.0, question.0

@@ -169,8 +169,10 @@ impl Protocol for Mutex {
             AlgorithmName::Lamport => &Lamport,
             AlgorithmName::RicartAgrawala if params.variant == Variant::Correct => &RicartAgrawala,
             AlgorithmName::RicartAgrawala => {
-                return Err("the variants leave out rules of `lamport`: `ricart-agrawala` has only `correct`"
-                    .to_owned());
+                return Err(
+                    "the variants leave out rules of `lamport`: `ricart-agrawala` has only `correct`"
+                        .to_owned(),
+                );
             }
         };
         Ok(Mutex { params, servers: nodes.servers, algorithm })

@@ -148,7 +148,7 @@ impl Process {
         peers.filter(|&peer| self.latest(peer) < mine).collect_vec()
     }
 
-    /// The place of a peer's latest message in the total order.
+    /// The index of a peer's latest message in the total order.
     pub(super) fn latest(&self, process: NodeId) -> Request {
         Request { time: self.heard.get(&process).copied().unwrap_or(0), process }
     }

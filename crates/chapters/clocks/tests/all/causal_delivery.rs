@@ -102,9 +102,9 @@ fn is_in_causal_order(seed: u64, delivery: &str) -> bool {
     let screens: BTreeMap<_, _> = (0..4).map(NodeId::server).map(screen).collect();
     screens.values().all(|screen| {
         assert_eq!(screen.len(), 20, "{seed}");
-        screen.iter().enumerate().all(|(place, line)| {
+        screen.iter().enumerate().all(|(index, line)| {
             let mut causes = screens[&line[..1]].iter().take_while(|cause| *cause != line);
-            causes.all(|cause| screen[..place].contains(cause))
+            causes.all(|cause| screen[..index].contains(cause))
         })
     })
 }

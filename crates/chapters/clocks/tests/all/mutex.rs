@@ -10,9 +10,9 @@ fn visits(story: &Played) -> Vec<(NodeId, Ns, Ns)> {
     let mut visits = Vec::new();
     for (node, lane) in trace.lanes() {
         let at = |index: u32| lane.events[index as usize - 1].at();
-        for (place, (index, status)) in lane.statuses.iter().enumerate() {
+        for (position, (index, status)) in lane.statuses.iter().enumerate() {
             if status.is_some_and(|status| status.role == "inside") {
-                let left = lane.statuses.get(place + 1).map_or(trace.reached(), |next| at(next.0));
+                let left = lane.statuses.get(position + 1).map_or(trace.reached(), |next| at(next.0));
                 visits.push((node, at(*index), left));
             }
         }

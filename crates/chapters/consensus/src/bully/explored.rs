@@ -39,7 +39,7 @@ impl Explored for Bully {
         up.retain(|(_, vector)| self.algorithm.must_agree(vector, &live));
 
         let mut pairs =
-            up.iter().enumerate().flat_map(|(place, one)| up[..place].iter().map(move |other| (other, one)));
+            up.iter().enumerate().flat_map(|(index, one)| up[..index].iter().map(move |other| (other, one)));
         let text = pairs.find_map(|(one, other)| difference(property, *one, *other));
         text.map_or(Ok(()), |text| Err(Broken { property, text }))
     }

@@ -24,12 +24,12 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
 
 fn role(me: NodeId, stable: &Stable) -> (&'static str, Weight) {
     let config = &stable.config;
-    match config.place(me) {
+    match config.index_of(me) {
         None => ("outside", Weight::Thin),
         Some(_) if !stable.is_complete => ("joining", Weight::Thin),
         Some(0) if config.chain.len() == 1 => ("head and tail", Weight::Thick),
         Some(0) => ("head", Weight::Thick),
-        Some(place) if place + 1 == config.chain.len() => ("tail", Weight::Thick),
+        Some(index) if index + 1 == config.chain.len() => ("tail", Weight::Thick),
         Some(_) => ("middle", Weight::Thin),
     }
 }

@@ -26,10 +26,10 @@ impl Explored for Chain {
         let Stable { history, acked, .. } = &local.stable;
         let Some(update) = history.get(*acked).filter(|_| *acked > 0) else { return Vec::new() };
         // The digest also covers all earlier updates.
-        let place = history.len() - history.after(*acked).len();
-        let gap = if (place as u64) < *acked { " (with a gap before it)" } else { "" };
+        let index = history.len() - history.after(*acked).len();
+        let gap = if (index as u64) < *acked { " (with a gap before it)" } else { "" };
         let text = format!("{me} knows that update {acked} is {}{gap}", update.short());
-        vec![Milestone { property: ACKNOWLEDGED, about: *acked, is: history.digest_at(place).0, text }]
+        vec![Milestone { property: ACKNOWLEDGED, about: *acked, is: history.digest_at(index).0, text }]
     }
 
     fn always(&self, world: &World<'_, Chain>) -> Result<(), Broken> {
@@ -55,7 +55,7 @@ impl Explored for Chain {
 /// Describes the violation if `other` comes after `one` in the same chain, but its history is not a prefix of `one`'s.
 fn lacks((one, its): (NodeId, &Stable), (other, theirs): (NodeId, &Stable)) -> Option<String> {
     let config = &its.config;
-    let is_before = config.place(one)? < config.place(other)?;
+    let is_before = config.index_of(one)? < config.index_of(other)?;
     if !is_before || config.epoch != theirs.config.epoch {
         return None;
     }

@@ -60,27 +60,27 @@ impl History {
 
     pub fn after(&self, number: u64) -> Vec<Update> {
         // Numbers have gaps only in a broken variant.
-        let mut place = self.len().min(usize::try_from(number).unwrap_or(usize::MAX));
-        while place > 0 && self.updates.get(place - 1).is_some_and(|(update, _)| update.number > number) {
-            place -= 1;
+        let mut index = self.len().min(usize::try_from(number).unwrap_or(usize::MAX));
+        while index > 0 && self.updates.get(index - 1).is_some_and(|(update, _)| update.number > number) {
+            index -= 1;
         }
-        self.updates.span(place, usize::MAX).into_iter().map(|(update, _)| update.clone()).collect_vec()
+        self.updates.span(index, usize::MAX).into_iter().map(|(update, _)| update.clone()).collect_vec()
     }
 
     pub fn get(&self, number: u64) -> Option<&Update> {
         let places = (0..self.len().min(usize::try_from(number).unwrap_or(usize::MAX))).rev();
-        let mut updates = places.filter_map(|place| self.updates.get(place));
+        let mut updates = places.filter_map(|index| self.updates.get(index));
         let (update, _) = updates.find(|(update, _)| update.number <= number)?;
         Some(update).filter(|update| update.number == number)
     }
 
     pub fn newest(&self, key: &str) -> Option<&Update> {
-        let updates = (0..self.len()).rev().filter_map(|place| self.updates.get(place));
+        let updates = (0..self.len()).rev().filter_map(|index| self.updates.get(index));
         updates.map(|(update, _)| update).find(|update| update.key == key)
     }
 
     pub fn has(&self, id: OpId) -> bool {
-        (0..self.len()).rev().filter_map(|place| self.updates.get(place)).any(|(update, _)| update.id == id)
+        (0..self.len()).rev().filter_map(|index| self.updates.get(index)).any(|(update, _)| update.id == id)
     }
 
     pub fn span(&self, from: usize, to: usize) -> impl Iterator<Item = &Update> {
@@ -88,6 +88,6 @@ impl History {
     }
 
     pub fn digest_at(&self, len: usize) -> Digest {
-        len.checked_sub(1).and_then(|place| self.updates.get(place)).map_or(Digest(0), |(_, digest)| *digest)
+        len.checked_sub(1).and_then(|index| self.updates.get(index)).map_or(Digest(0), |(_, digest)| *digest)
     }
 }

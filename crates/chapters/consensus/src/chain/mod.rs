@@ -139,13 +139,13 @@ pub struct Config {
 }
 
 impl Config {
-    fn place(&self, node: NodeId) -> Option<usize> {
+    fn index_of(&self, node: NodeId) -> Option<usize> {
         self.chain.iter().position(|member| member.node == node)
     }
 
     /// Returns the epoch in which `node` joined, or `None` if it is not in the chain.
     pub fn since(&self, node: NodeId) -> Option<u64> {
-        self.place(node).map(|place| self.chain[place].since)
+        self.index_of(node).map(|index| self.chain[index].since)
     }
 
     pub fn head(&self) -> Option<NodeId> {
@@ -157,11 +157,11 @@ impl Config {
     }
 
     pub fn predecessor(&self, node: NodeId) -> Option<NodeId> {
-        self.chain.get(self.place(node)?.checked_sub(1)?).map(|member| member.node)
+        self.chain.get(self.index_of(node)?.checked_sub(1)?).map(|member| member.node)
     }
 
     pub fn successor(&self, node: NodeId) -> Option<NodeId> {
-        self.chain.get(self.place(node)? + 1).map(|member| member.node)
+        self.chain.get(self.index_of(node)? + 1).map(|member| member.node)
     }
 }
 

@@ -12,10 +12,10 @@ pub(super) fn usual(nodes: Option<u16>) -> Scenario {
 }
 
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
-    let crash = |place: u16| {
+    let crash = |index: u16| {
         let mut scenario = usual(None);
-        scenario.push(Ns::s(1), Action::Crash { node: NodeId::server(place) });
-        scenario.push(Ns::ms(2_800), Action::Recover { node: NodeId::server(place) });
+        scenario.push(Ns::s(1), Action::Crash { node: NodeId::server(index) });
+        scenario.push(Ns::ms(2_800), Action::Recover { node: NodeId::server(index) });
         scenario
     };
     let mut craq = usual(None);

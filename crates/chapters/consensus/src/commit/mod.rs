@@ -169,8 +169,8 @@ impl Commit {
         if self.is(Variant::QuorumTooSmall) { faults.max(1) } else { faults + 1 }
     }
 
-    fn leader(&self, place: u16) -> NodeId {
-        NodeId::server(self.leaders.start + place % self.leaders.len().max(1) as u16)
+    fn leader(&self, index: u16) -> NodeId {
+        NodeId::server(self.leaders.start + index % self.leaders.len().max(1) as u16)
     }
 
     /// Returns the server ranges of the managers, acceptors and leaders, in that order.

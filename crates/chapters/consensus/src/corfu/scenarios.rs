@@ -22,9 +22,9 @@ pub(super) fn usual(nodes: u16) -> Scenario {
 }
 
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
-    let crash = |place: u16| {
+    let crash = |index: u16| {
         let mut scenario = usual(5);
-        scenario.push(Ns::s(1), Action::Crash { node: NodeId::server(place) });
+        scenario.push(Ns::s(1), Action::Crash { node: NodeId::server(index) });
         scenario
     };
     vec![("The sequencer crashes", crash(0)), ("Storage crashes", crash(2))]

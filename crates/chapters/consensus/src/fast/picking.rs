@@ -72,8 +72,8 @@ mod tests {
                     continue;
                 }
                 let votes: Vec<_> = (0..acceptors)
-                    .filter(|place| asked >> place & 1 == 1)
-                    .map(|place| Some(if tea >> place & 1 == 1 { "tea" } else { "coffee" }))
+                    .filter(|index| asked >> index & 1 == 1)
+                    .map(|index| Some(if tea >> index & 1 == 1 { "tea" } else { "coffee" }))
                     .collect();
                 let picked = pick(&quorums, &answers(round, &votes));
                 assert_eq!(

@@ -99,7 +99,7 @@ impl Client {
         let topic = ("learned", me, request.serial);
         let op = &request.op;
         let chosen = protocol.quorums.chosen(heard, &key);
-        let Some(place) = chosen.iter().rposition(|other| is_same(other, &request)) else {
+        let Some(index) = chosen.iter().rposition(|other| is_same(other, &request)) else {
             let agreeing = || most_agreeing(heard, &key, &request);
             ctx.note(|| {
                 format!(
@@ -134,7 +134,7 @@ impl Client {
             format!("{me} learns {}{}", name(op), if has_result { "" } else { &why })
         });
 
-        self.learned = chosen.beginning(place + 1);
+        self.learned = chosen.beginning(index + 1);
         self.request = None;
         self.heard = Map::new();
         self.calls.finish();
@@ -149,8 +149,8 @@ impl Client {
 /// The largest group of acceptors whose histories agree up to `request`.
 fn most_agreeing(histories: &Map<NodeId, History>, key: &Key, request: &Request) -> Vec<NodeId> {
     let agreeing = |one: Sequence| {
-        let place = one.iter().rposition(|other| is_same(other, request))?;
-        let same = histories.iter().filter(|(_, other)| common(&one, &other.of(key)) > place);
+        let index = one.iter().rposition(|other| is_same(other, request))?;
+        let same = histories.iter().filter(|(_, other)| common(&one, &other.of(key)) > index);
         Some(same.map(|(&acceptor, _)| acceptor).collect())
     };
     histories

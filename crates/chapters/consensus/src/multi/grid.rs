@@ -49,10 +49,10 @@ pub(super) fn illustrate(multi: &Multi, run: &Replay<'_, Multi>) -> Illustration
 
 /// The quorum that was complete first, among servers in the order of their answers.
 fn first_quorum(mut nodes: Vec<NodeId>, suffices: impl Fn(&[NodeId]) -> bool) -> Option<Vec<NodeId>> {
-    for place in (0..nodes.len()).rev() {
-        let node = nodes.remove(place);
+    for index in (0..nodes.len()).rev() {
+        let node = nodes.remove(index);
         if !suffices(&nodes) {
-            nodes.insert(place, node);
+            nodes.insert(index, node);
         }
     }
     suffices(&nodes).then_some(nodes)

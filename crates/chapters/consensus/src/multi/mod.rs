@@ -168,7 +168,7 @@ impl Multi {
     }
 
     /// Returns the index of `node` within the group.
-    fn place(&self, node: NodeId) -> u16 {
+    fn index_of(&self, node: NodeId) -> u16 {
         node.number().saturating_sub(self.first)
     }
 
@@ -210,7 +210,7 @@ impl Multi {
     /// Encodes a ballot as an integer. Different servers get disjoint sets of numbers.
     pub fn number(&self, ballot: Ballot) -> u64 {
         let round = u64::from(ballot.round).saturating_sub(1);
-        round * self.servers as u64 + u64::from(self.place(ballot.proposer)) + 1
+        round * self.servers as u64 + u64::from(self.index_of(ballot.proposer)) + 1
     }
 
     fn ballot(&self, number: u64) -> Ballot {

@@ -69,8 +69,8 @@ impl Explored for Paxos {
         let (mut groups, mut all) = (Vec::new(), Vec::new());
         for node in others {
             match all.iter().position(|&of| of == roles(node)) {
-                Some(place) => {
-                    let group: &mut Vec<NodeId> = &mut groups[place];
+                Some(index) => {
+                    let group: &mut Vec<NodeId> = &mut groups[index];
                     group.push(node);
                 }
                 None => {

@@ -280,9 +280,9 @@ fn append_entries(rpc: &AppendEntries) -> MsgView {
 
 /// `append x=1 & 2 more`. A client's command stands before the no-op that precedes it: `append x=1 & no-op`.
 fn batch_label(entries: &[Entry]) -> String {
-    let command = entries.iter().position(|entry| entry.command != Command::NoOp).filter(|&place| place > 0);
+    let command = entries.iter().position(|entry| entry.command != Command::NoOp).filter(|&index| index > 0);
     let mut parts: Vec<String> =
-        command.into_iter().chain([0]).map(|place| entry_text(&entries[place])).collect();
+        command.into_iter().chain([0]).map(|index| entry_text(&entries[index])).collect();
     if entries.len() > parts.len() {
         parts.push(format!("{} more", entries.len() - parts.len()));
     }

@@ -43,8 +43,8 @@ pub(super) fn read(given: &Given, nodes: Nodes) -> Result<Vec<GivenServer>, Stri
         server.disk.current_term = highest;
     }
     for id in (0..nodes.servers).map(NodeId::server) {
-        let place = usize::from(id.number());
-        let (is_leader, term) = (servers[place].is_leader, servers[place].disk.current_term);
+        let index = usize::from(id.number());
+        let (is_leader, term) = (servers[index].is_leader, servers[index].disk.current_term);
         let vote = given.read(id, "vote", |text| {
             let vote = match text {
                 _ if given::is_none(text) => None,
@@ -58,7 +58,7 @@ pub(super) fn read(given: &Given, nodes: Nodes) -> Result<Vec<GivenServer>, Stri
             }
         })?;
         let usual = if is_leader { Some(id) } else { likely_leader(&servers, term) };
-        servers[place].disk.voted_for = vote.unwrap_or(usual);
+        servers[index].disk.voted_for = vote.unwrap_or(usual);
     }
     Ok(servers)
 }
@@ -198,11 +198,11 @@ impl Raft {
     /// The operations in the given logs, once for each distinct entry.
     pub(super) fn earlier_calls(&self) -> Vec<String> {
         let mut calls = Vec::new();
-        for (place, server) in self.given.iter().enumerate() {
+        for (position, server) in self.given.iter().enumerate() {
             for index in (1..=server.disk.log.last_index().0).map(Index) {
                 let entry = server.disk.log.get(index);
                 if let Some(Entry { command: Command::Client(request), .. }) = entry
-                    && self.given[..place].iter().all(|other| other.disk.log.get(index) != entry)
+                    && self.given[..position].iter().all(|other| other.disk.log.get(index) != entry)
                 {
                     calls.push(request.op.to_string());
                 }

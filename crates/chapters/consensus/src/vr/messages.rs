@@ -32,11 +32,11 @@ impl Restarts {
     }
 
     pub fn set(&mut self, node: NodeId, restarts: u32) {
-        let place = usize::from(node.number());
-        if self.0.len() <= place {
-            self.0.resize(place + 1, 0);
+        let index = usize::from(node.number());
+        if self.0.len() <= index {
+            self.0.resize(index + 1, 0);
         }
-        self.0[place] = restarts;
+        self.0[index] = restarts;
     }
 }
 

@@ -14,7 +14,7 @@ fn processes(inputs: &str) -> Scenario {
 }
 
 fn decisions(story: &Played, processes: u16) -> Vec<String> {
-    (0..processes).map(|place| story.field(NodeId::server(place), END, "decision").join(" ")).collect()
+    (0..processes).map(|index| story.field(NodeId::server(index), END, "decision").join(" ")).collect()
 }
 
 fn crash(at: u64, node: NodeId) -> (Ns, Action) {
@@ -65,12 +65,12 @@ fn fewer_than_half_may_crash_and_the_others_decide() {
     let story = play::<BenOr>(with_script(processes("11111"), script));
     assert_eq!(decisions(&story, 3), ["1", "1", "1"]);
     // With a third crash, the remaining processes wait forever.
-    let script = (2..5).map(|place| crash(5, NodeId::server(place)));
+    let script = (2..5).map(|index| crash(5, NodeId::server(index)));
     let mut scenario = processes("11111");
     // Also drop the first reports of the three crashing processes.
-    for place in 2..5 {
+    for index in 2..5 {
         let others = (0..2).map(NodeId::server).collect();
-        let groups = vec![vec![NodeId::server(place)], others];
+        let groups = vec![vec![NodeId::server(index)], others];
         scenario.push(Ns::ZERO, Action::Partition { groups, until: None, one_way: false });
     }
     let story = play::<BenOr>(with_script(scenario, script));
@@ -134,14 +134,14 @@ fn adversary(seed: u64, coin: &str, rounds: u64) -> (Option<u64>, Scenario) {
             return (Some(round - 1), scenario);
         }
         let values = [A, B, C].map(|node| story.field(node, begin, "x").remove(0));
-        let heard = [0, 1, 2].map(|place: usize| {
-            let others = [(place + 2) % 3, (place + 1) % 3];
-            others.into_iter().find(|&other| values[other] != values[place]).unwrap_or(others[0])
+        let heard = [0, 1, 2].map(|index: usize| {
+            let others = [(index + 2) % 3, (index + 1) % 3];
+            others.into_iter().find(|&other| values[other] != values[index]).unwrap_or(others[0])
         });
         // The id of the message from `from` to `to` in phase `half` of this round.
         let message = |half: u64, from: usize, to: usize| {
-            let place = to - usize::from(to > from);
-            MsgId::new(NodeId::server(from as u16), (4 * (round - 1) + 2 * half) as u32 + place as u32 + 1)
+            let index = to - usize::from(to > from);
+            MsgId::new(NodeId::server(from as u16), (4 * (round - 1) + 2 * half) as u32 + index as u32 + 1)
         };
         for (half, at) in [(0, begin + Ns::ms(2)), (1, begin + Ns::ms(20))] {
             for (to, &first) in heard.iter().enumerate() {

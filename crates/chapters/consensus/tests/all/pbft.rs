@@ -144,11 +144,11 @@ fn with_a_forgetful_primary(seed: u64) -> Scenario {
     scenario.script.retain(|entry| !matches!(entry.action, Action::Byzantine { .. }));
     let (mut dice, node) = (Dice::new(seed ^ 0xbad), NodeId::server((seed % 4) as u16));
     scenario.script.push(Entry { id: EntryId(9_000), ..lie(0, node, "requests", 0) });
-    for place in 0..80 {
-        let at = 100 * place;
+    for index in 0..80 {
+        let at = 100 * index;
         scenario
             .script
-            .push(Entry { id: EntryId(9_001 + place as u32), ..lie(at, node, "n", 1 + dice.roll(6) as i64) });
+            .push(Entry { id: EntryId(9_001 + index as u32), ..lie(at, node, "n", 1 + dice.roll(6) as i64) });
     }
     scenario
 }

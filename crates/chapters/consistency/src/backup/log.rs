@@ -56,8 +56,8 @@ impl Log {
     }
 
     /// Whether the log contains this write. Epoch and index identify it, because each epoch has one primary.
-    pub fn has(&self, (epoch, place): Version) -> bool {
-        let entry = place.checked_sub(1).and_then(|place| self.entries.get(place as usize));
+    pub fn has(&self, (epoch, index): Version) -> bool {
+        let entry = index.checked_sub(1).and_then(|index| self.entries.get(index as usize));
         entry.is_some_and(|entry| entry.epoch == epoch)
     }
 
@@ -76,8 +76,8 @@ impl Log {
 
     pub fn read(&self, id: OpId, key: &EcoString) -> Answer<Version> {
         let last = self.entries.iter().rposition(|entry| entry.key == *key);
-        let found = last.and_then(|place| Some((place as u64 + 1, self.entries.get(place)?)));
-        let version = found.map(|(place, entry)| (entry.epoch, place));
+        let found = last.and_then(|index| Some((index as u64 + 1, self.entries.get(index)?)));
+        let version = found.map(|(index, entry)| (entry.epoch, index));
         Answer { id, ret: Ret::Value(found.map(|(_, entry)| entry.value.clone())), version }
     }
 

@@ -328,10 +328,10 @@ impl Backup {
     fn watch(&self, ctx: &mut Ctx<'_, Backup>) {
         let servers = ctx.server_count().max(1);
         let primary = usize::from(primary_of(ctx.stable().log.epoch, servers).number());
-        let place = (usize::from(ctx.me().number()) + servers - primary) % servers;
+        let index = (usize::from(ctx.me().number()) + servers - primary) % servers;
         let after = match self.params.failover {
             Ns::ZERO => BY_HAND,
-            failover => Ns(failover.0 * place as u64),
+            failover => Ns(failover.0 * index as u64),
         };
         ctx.set_timer_after(Timer::TakeOver, after);
     }

@@ -89,12 +89,12 @@ impl Primary {
         ctx.note(|| format!("{me} hears from {from}, which has its log up to entry {count}."));
     }
 
-    /// Counts this step toward the deferred reply to `id`, if a backup has yet to acknowledge the entry at `place`.
-    fn tell_wait(&self, place: u64, id: OpId, ctx: &mut Ctx<'_, Backup>) {
+    /// Counts this step toward the deferred reply to `id`, if a backup has yet to acknowledge the entry at `index`.
+    fn tell_wait(&self, index: u64, id: OpId, ctx: &mut Ctx<'_, Backup>) {
         let me = ctx.me();
-        let behind = || self.backups.iter().filter(|(_, (has, _))| *has < place).map(|(node, _)| node);
+        let behind = || self.backups.iter().filter(|(_, (has, _))| *has < index).map(|(node, _)| node);
         if behind().next().is_some() {
-            let entry = entry_text(place, ctx);
+            let entry = entry_text(index, ctx);
             let count = || Count::all_but(self.backups.keys().copied(), behind().copied());
             ctx.count(("answer", id), count, || {
                 format!("{me} waits for {}: all must have {entry}", words::servers(behind()))
@@ -107,14 +107,14 @@ impl Primary {
         let me = ctx.me();
         self.everywhere = self.backups.values().map(|(has, _)| *has).min().unwrap_or(u64::MAX);
 
-        for (place, answer) in &std::mem::take(&mut self.waiting) {
-            if *place > self.everywhere {
-                self.waiting.push_back((*place, answer.clone()));
+        for (index, answer) in &std::mem::take(&mut self.waiting) {
+            if *index > self.everywhere {
+                self.waiting.push_back((*index, answer.clone()));
                 continue;
             }
 
             let client = answer.id.client;
-            let entry = entry_text(*place, ctx);
+            let entry = entry_text(*index, ctx);
             ctx.note(|| format!("Every backup has {entry}, so {me} answers {client}."));
             ctx.send(client, Msg::Answer(answer.clone()));
             ctx.headline(Rank::Step, ("answer", answer.id), || match answer.ret {
@@ -148,14 +148,14 @@ impl Primary {
             disk.log.entries.push_back(Entry { epoch, key: key.clone(), value: value.clone() });
         });
 
-        let place = ctx.stable().log.len();
-        let answer = Answer { id, ret: Ret::Ok, version: Some((epoch, place)) };
+        let index = ctx.stable().log.len();
+        let answer = Answer { id, ret: Ret::Ok, version: Some((epoch, index)) };
         if is_sync {
             ctx.note(|| {
                 format!("{me} logs {key}={value}, and holds its answer back until every backup has it.")
             });
-            self.tell_wait(place, id, ctx);
-            self.waiting.push_back((place, answer));
+            self.tell_wait(index, id, ctx);
+            self.waiting.push_back((index, answer));
         } else {
             ctx.note(|| format!("{me} logs {key}={value}, and acknowledges it before the backups have it."));
             ctx.send(id.client, Msg::Answer(answer));
@@ -173,8 +173,8 @@ impl Primary {
     pub(super) fn read(&mut self, params: &Params, id: OpId, key: &EcoString, ctx: &mut Ctx<'_, Backup>) {
         let me = ctx.me();
         let answer = ctx.stable().log.read(id, key);
-        let place = answer.version.map_or(0, |(_, place)| place);
-        if params.replication == Replication::Async || place <= self.everywhere {
+        let index = answer.version.map_or(0, |(_, index)| index);
+        if params.replication == Replication::Async || index <= self.everywhere {
             ctx.note(|| format!("{me} acts as the primary, and answers {key}={} from its log.", answer.ret));
             return ctx.send(id.client, Msg::Answer(answer));
         }
@@ -188,13 +188,13 @@ impl Primary {
         }
 
         ctx.note(|| format!("{me} delays the read until every backup has {key}={}.", answer.ret));
-        self.tell_wait(place, id, ctx);
-        self.waiting.push_back((place, answer));
+        self.tell_wait(index, id, ctx);
+        self.waiting.push_back((index, answer));
     }
 }
 
-/// The log's entry at `place`, from 1, as text. Empty unless the step is inspected.
-fn entry_text(place: u64, ctx: &Ctx<'_, Backup>) -> String {
-    let index = place.checked_sub(1).filter(|_| ctx.is_inspected());
+/// The log's entry at `position`, from 1, as text. Empty unless the step is inspected.
+fn entry_text(position: u64, ctx: &Ctx<'_, Backup>) -> String {
+    let index = position.checked_sub(1).filter(|_| ctx.is_inspected());
     index.and_then(|index| ctx.stable().log.entries.get(index as usize)).text_or("")
 }

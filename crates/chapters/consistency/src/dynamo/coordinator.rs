@@ -13,8 +13,8 @@ use super::{Dynamo, Msg, Params, Stamp, Timer, Written, replica};
 
 /// All servers, beginning with the key's place on the ring. The first n are its preference list.
 pub fn ring(key: &str, servers: usize) -> impl Iterator<Item = NodeId> {
-    let place = key.bytes().map(usize::from).sum::<usize>();
-    (place..place + servers).map(move |place| NodeId::server((place % servers) as u16))
+    let index = key.bytes().map(usize::from).sum::<usize>();
+    (index..index + servers).map(move |index| NodeId::server((index % servers) as u16))
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

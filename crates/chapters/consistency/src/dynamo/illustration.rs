@@ -18,8 +18,8 @@ pub(super) fn illustrate(dynamo: &Dynamo, run: &Replay<'_, Dynamo>) -> Illustrat
     let mut keys = Vec::new();
     for owner in servers() {
         let own = names.iter().filter(|key| ring(key, count.into()).next() == Some(owner)).collect_vec();
-        keys.extend(own.iter().zip(1_u32..).map(|(key, place)| RingKey {
-            at: position(owner, f64::from(place) / (own.len() + 1) as f64),
+        keys.extend(own.iter().zip(1_u32..).map(|(key, index)| RingKey {
+            at: position(owner, f64::from(index) / (own.len() + 1) as f64),
             label: key.to_string(),
             owner,
             has_moved: false,

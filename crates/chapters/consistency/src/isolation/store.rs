@@ -188,12 +188,12 @@ impl Store {
 
     /// Executes the waiting requests that have become unblocked, in order of arrival.
     fn wake(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
-        let mut place = 0;
-        while let Some((client, request)) = self.waiting.get(place).cloned() {
+        let mut index = 0;
+        while let Some((client, request)) = self.waiting.get(index).cloned() {
             if self.in_the_way(params.level, client, &request).next().is_some() {
-                place += 1;
+                index += 1;
             } else {
-                self.waiting.remove(place);
+                self.waiting.remove(index);
                 self.perform(params, client, request, ctx);
             }
         }
@@ -271,12 +271,12 @@ impl Store {
 
         let mut writes = Vec::new();
         for (key, written) in self.written.iter_mut() {
-            let Some(place) = written.iter().position(|(by, _)| *by == client) else { continue };
-            writes.push((key.clone(), written.remove(place).1));
+            let Some(index) = written.iter().position(|(by, _)| *by == client) else { continue };
+            writes.push((key.clone(), written.remove(index).1));
             if !is_snapshot {
                 // Drop other transactions' earlier uncommitted writes, which this one overwrote. They exist only at
                 // degree 0.
-                written.drain(..place);
+                written.drain(..index);
             }
         }
 

@@ -27,7 +27,7 @@ fn treasons(n: u16) -> Vec<Vec<Action>> {
         treasons.push(vec![traitor(node, How::Replay, None, None)]);
         let peers: Vec<NodeId> = (0..n).map(NodeId::server).filter(|&peer| peer != node).collect();
         for set in 1..1 << peers.len() {
-            let some = || peers.iter().enumerate().filter(move |(place, _)| set >> place & 1 == 1);
+            let some = || peers.iter().enumerate().filter(move |(index, _)| set >> index & 1 == 1);
             for value in [0, 1] {
                 treasons
                     .push(some().map(|(_, &to)| traitor(node, How::Lie, Some(to), Some(value))).collect());

@@ -76,7 +76,7 @@ impl Verb for Action {
 pub enum Name {
     /// A client's sequence number, and the client.
     Fresh(u64, u16),
-    /// A level of the tree, and a place in that level.
+    /// A level of the tree, and an index in that level.
     Place(u32, u64),
 }
 

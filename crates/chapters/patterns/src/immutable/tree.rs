@@ -21,20 +21,21 @@ pub(super) fn illustrate(protocol: &Immutable, run: &Replay<'_, Immutable>) -> O
     let mut row = roots.chain(pointer).map(|name| (0_u64, name)).collect_vec();
     let mut vertices: Vec<Vertex> = Vec::new();
     for level in 0..protocol.depth as usize {
-        let slots = |(place, name): (u64, Name)| {
+        let slots = |(position, name): (u64, Name)| {
             let slots = block(name).into_iter().flat_map(|block| block.iter());
-            slots.map(move |(slot, content)| (place * fanout + slot, *content))
+            slots.map(move |(slot, content)| (position * fanout + slot, *content))
         };
-        let child = |(place, slot)| if let Slot::Child(name) = slot { Some((place, name)) } else { None };
+        let child =
+            |(position, slot)| if let Slot::Child(name) = slot { Some((position, name)) } else { None };
         let below = row.iter().copied().flat_map(slots).filter_map(child).sorted().dedup().collect_vec();
         let first_below = vertices.len() + row.len();
-        for &(place, name) in &row {
-            let mut values = slots((place, name)).filter_map(|(key, slot)| match slot {
+        for &(position, name) in &row {
+            let mut values = slots((position, name)).filter_map(|(key, slot)| match slot {
                 Slot::Value(value) => Some(format!("key {} = {value}", key + 1)),
                 Slot::Child(_) => None,
             });
             let values = values.join(", ");
-            let children = slots((place, name)).filter_map(child).flat_map(|it| below.binary_search(&it));
+            let children = slots((position, name)).filter_map(child).flat_map(|it| below.binary_search(&it));
             let (note, tone) = match block(name) {
                 None => ("in no store", Tone::Alarm),
                 Some(_) if Some(name) == pointer => ("the pointer", Tone::Active),

@@ -141,8 +141,8 @@ impl Migration {
     }
 
     pub(super) fn end_write(&self, state: &mut State, id: OpId, answer: &str, ctx: &mut Ctx<'_, Self>) {
-        let Some(place) = state.writes.iter().position(|write| write.id == id) else { return };
-        let key = state.writes.remove(place).key;
+        let Some(index) = state.writes.iter().position(|write| write.id == id) else { return };
+        let key = state.writes.remove(index).key;
         self.save(state, ctx);
         ctx.cancel(Timer::Own(Wait::Write(id)));
         Self::tell(state, id, answer, ctx);

@@ -185,9 +185,9 @@ impl Restore {
                 ctx.note(|| format!("{A} ignores the backup: it has done this restore, or a later one."))
             }
             Msg::Replicated(position) if position >= (timeline, serial) => ctx.cancel(Timer::Own(())),
-            Msg::Read(copy, place) => {
+            Msg::Read(copy, index) => {
                 // Persist the number, or a late duplicate would take a second snapshot after a restart.
-                if place == 0 && copy > ctx.stable().begun {
+                if index == 0 && copy > ctx.stable().begun {
                     ctx.persist(|disk| disk.begun = copy);
                     state.copy = Some((copy, data.clone()));
                     // The topic is the data, so that another backup of the same data adds no column.
@@ -207,10 +207,10 @@ impl Restore {
                     } else {
                         "the snapshot"
                     };
-                    format!("{A} reads account {} from {source} for copy {copy}.", place + 1)
+                    format!("{A} reads account {} from {source} for copy {copy}.", index + 1)
                 });
                 let data = if self.params.variant == Variant::NoSnapshot { &data } else { snapshot };
-                ctx.send(C, Msg::Row(copy, place, data.balances.get(place).copied(), data.payments));
+                ctx.send(C, Msg::Row(copy, index, data.balances.get(index).copied(), data.payments));
             }
             _ => {}
         }
@@ -247,25 +247,25 @@ impl Restore {
                 ctx.persist(|disk| disk.begun += 1);
                 ctx.send(A, Msg::Load(id, ctx.stable().begun, backup));
             }
-            Msg::Row(number, place, balance, payments) => {
-                let is_awaited = |copy: &mut (u64, Data)| (copy.0, copy.1.balances.len()) == (number, place);
+            Msg::Row(number, index, balance, payments) => {
+                let is_awaited = |copy: &mut (u64, Data)| (copy.0, copy.1.balances.len()) == (number, index);
                 let Some((_, mut data)) = state.copy.take_if(is_awaited) else {
                     return ctx.note(|| {
                         format!(
                             "{C} ignores the row: it is not waiting for account {} of copy {number}.",
-                            place + 1
+                            index + 1
                         )
                     });
                 };
 
                 data.balances.extend(balance);
                 data.payments = payments;
-                if balance.is_some() && place + 1 < ACCOUNTS {
+                if balance.is_some() && index + 1 < ACCOUNTS {
                     ctx.note(|| {
-                        format!("{C} adds account {} to its copy, and asks for the next.", place + 1)
+                        format!("{C} adds account {} to its copy, and asks for the next.", index + 1)
                     });
                     state.copy = Some((number, data));
-                    return ctx.send(A, Msg::Read(number, place + 1));
+                    return ctx.send(A, Msg::Read(number, index + 1));
                 }
 
                 let keep = self.params.keep;
@@ -437,14 +437,14 @@ impl Words for Restore {
             Msg::Replicated(_) => {
                 MsgView { routine: true, ..message("Replicated", "stored", "The replica has it.") }
             }
-            Msg::Read(copy, place) => message(
+            Msg::Read(copy, index) => message(
                 "Read",
-                format!("read {}", place + 1),
-                format!("Send account {} for copy {copy}.", place + 1),
+                format!("read {}", index + 1),
+                format!("Send account {} for copy {copy}.", index + 1),
             ),
-            Msg::Row(_, place, balance, _) => {
+            Msg::Row(_, index, balance, _) => {
                 let balance = balance.text_or("nothing");
-                message("Row", &balance, format!("Account {} has {balance}.", place + 1))
+                message("Row", &balance, format!("Account {} has {balance}.", index + 1))
             }
             Msg::Load(_, _, data) => {
                 let payments = counted(data.payments, "payment");

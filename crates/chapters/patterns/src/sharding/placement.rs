@@ -51,7 +51,7 @@ impl Placement {
                 hashes.filter_map(best).copied().collect()
             }
             Placement::Ranges if before.is_empty() => {
-                (0..keys as usize).map(|place| members[place * members.len() / keys as usize]).collect()
+                (0..keys as usize).map(|index| members[index * members.len() / keys as usize]).collect()
             }
             Placement::Ranges => split_and_merge(members, before.to_vec()),
         }

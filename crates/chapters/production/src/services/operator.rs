@@ -65,8 +65,8 @@ impl Step<'_, '_> {
         is_bad: bool,
     ) {
         let Some(operation) = self.node.operations.get_mut(&call) else { return };
-        let Some(place) = operation.sent.iter().position(|&sent| sent == (from, change)) else { return };
-        operation.sent.remove(place);
+        let Some(index) = operation.sent.iter().position(|&sent| sent == (from, change)) else { return };
+        operation.sent.remove(index);
         operation.undo.push((from, Change::Deploy(previous)));
         if is_bad {
             let me = self.ctx.me();

@@ -187,8 +187,8 @@ impl Step<'_, '_> {
             Change::Drain(is_drained) => process.is_drained = is_drained,
             Change::Restart => self.restart(),
             Change::Flag(name, is_on) => {
-                let place = self.system.flags.iter().position(|flag| flag == name.as_str());
-                let bit = place.map_or(0, |place| 1 << place);
+                let index = self.system.flags.iter().position(|flag| flag == name.as_str());
+                let bit = index.map_or(0, |index| 1 << index);
                 self.ctx.persist(|disk| disk.flags_off = disk.flags_off & !bit | if is_on { 0 } else { bit });
             }
             Change::Deploy(version) | Change::Rollout(version) => {
@@ -265,8 +265,8 @@ impl Step<'_, '_> {
 
     pub(super) fn on_report(&mut self, from: NodeId, number: u8, load: u32, is_ready: bool) {
         let Some(route) = self.role.routes.get(usize::from(number)) else { return };
-        let Some(place) = route.servers.place(from) else { return };
-        let (peer, me) = (&mut self.node.caller.links[usize::from(number)].peers[place], self.ctx.me());
+        let Some(index) = route.servers.index_of(from) else { return };
+        let (peer, me) = (&mut self.node.caller.links[usize::from(number)].peers[index], self.ctx.me());
         if peer.is_healthy(route) != is_ready {
             self.ctx.note(|| format!("{me} takes {from} {}.", if is_ready { "back in" } else { "out" }));
         }

@@ -58,13 +58,13 @@ pub(super) struct Route {
 }
 
 impl Servers {
-    pub fn node(self, place: usize) -> NodeId {
-        NodeId::server(self.first + place as u16)
+    pub fn node(self, index: usize) -> NodeId {
+        NodeId::server(self.first + index as u16)
     }
 
-    pub fn place(self, node: NodeId) -> Option<usize> {
-        let place = node.number().checked_sub(self.first)?;
-        (!node.is_client() && place < self.count).then_some(place.into())
+    pub fn index_of(self, node: NodeId) -> Option<usize> {
+        let index = node.number().checked_sub(self.first)?;
+        (!node.is_client() && index < self.count).then_some(index.into())
     }
 
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
@@ -97,7 +97,7 @@ impl System {
         if flags.len() > 32 {
             return Err(format!("the calls name {} flags; at most 32 are possible", flags.len()));
         }
-        let roles = (0..tiers.len()).map(|place| role(&tiers, place, &flags)).collect::<Result<_, _>>()?;
+        let roles = (0..tiers.len()).map(|index| role(&tiers, index, &flags)).collect::<Result<_, _>>()?;
         check_cycles(&tiers)?;
         Ok(System { roles, flags })
     }
@@ -112,7 +112,7 @@ impl System {
 
     pub fn role_of(&self, node: NodeId) -> usize {
         let tiers = self.tiers();
-        tiers.iter().position(|role| role.servers.place(node).is_some()).unwrap_or(tiers.len())
+        tiers.iter().position(|role| role.servers.index_of(node).is_some()).unwrap_or(tiers.len())
     }
 
     /// Returns the tiers that receive a change: the tier called `name`, or all flag services if a flag is changed.
@@ -146,8 +146,8 @@ fn check_tiers(tiers: &[Tier]) -> Result<(), String> {
     if servers > u32::from(MAX_SERVERS) {
         return Err(format!("the tiers have {servers} servers; at most {MAX_SERVERS} are possible"));
     }
-    for (place, tier) in tiers.iter().enumerate() {
-        let why = if tiers[..place].iter().any(|other| other.name == tier.name) {
+    for (index, tier) in tiers.iter().enumerate() {
+        let why = if tiers[..index].iter().any(|other| other.name == tier.name) {
             "another tier has the same `name`"
         } else if tier.full == Full::PushBack && (tier.queue.is_none() || tier.workers.is_none()) {
             "`push-back` needs `workers` and `queue`"
@@ -174,8 +174,8 @@ fn check_cycles(tiers: &[Tier]) -> Result<(), String> {
     left.first().map_or(Ok(()), |tier| Err(format!("tier `{}`: its calls lead into a cycle", tier.name)))
 }
 
-fn servers(tiers: &[Tier], place: usize) -> Servers {
-    Servers { first: tiers[..place].iter().map(|tier| tier.count).sum(), count: tiers[place].count }
+fn servers(tiers: &[Tier], index: usize) -> Servers {
+    Servers { first: tiers[..index].iter().map(|tier| tier.count).sum(), count: tiers[index].count }
 }
 
 fn find(tiers: &[Tier], field: &str, name: Option<&String>) -> Result<usize, String> {
@@ -186,8 +186,8 @@ fn find(tiers: &[Tier], field: &str, name: Option<&String>) -> Result<usize, Str
     })
 }
 
-fn role(tiers: &[Tier], place: usize, flags: &[String]) -> Result<Role, String> {
-    let tier = &tiers[place];
+fn role(tiers: &[Tier], index: usize, flags: &[String]) -> Result<Role, String> {
+    let tier = &tiers[index];
     let at = |call: usize| match tier.name.as_str() {
         "" => "`clients`".to_owned(),
         name => format!("tier `{name}`: call {call}"),
@@ -199,16 +199,16 @@ fn role(tiers: &[Tier], place: usize, flags: &[String]) -> Result<Role, String> 
     let flag_service = flag_service.transpose().map_err(|why| format!("tier `{}`: {why}", tier.name))?;
     Ok(Role {
         tier: tier.clone(),
-        servers: servers(tiers, place),
+        servers: servers(tiers, index),
         routes: routes.collect::<Result<_, _>>()?,
         classes: tier.classes.iter().map(|class| (Word::new(&class.name), class.work.clone())).collect(),
-        flag_service: flag_service.map(|place| servers(tiers, place)),
+        flag_service: flag_service.map(|index| servers(tiers, index)),
     })
 }
 
 fn route(tiers: &[Tier], from: &Tier, call: &Call, flags: &[String]) -> Result<Route, String> {
-    let place = find(tiers, "to", call.to.as_ref())?;
-    let Tier { name, count, .. } = &tiers[place];
+    let index = find(tiers, "to", call.to.as_ref())?;
+    let Tier { name, count, .. } = &tiers[index];
     let reach = call.shard.unwrap_or(*count);
     let fan = if call.fan == 0 { reach } else { call.fan };
     let enough = call.enough.unwrap_or(fan);
@@ -230,12 +230,12 @@ fn route(tiers: &[Tier], from: &Tier, call: &Call, flags: &[String]) -> Result<R
     }
     let via = call.via.as_ref().map(|name| find(tiers, "via", Some(name))).transpose()?;
     let callers = caller_count(tiers, name);
-    let share = share_of_room(&tiers[place], callers);
-    let pause = tiers[place].work.usual().max(MIN_PERIOD);
+    let share = share_of_room(&tiers[index], callers);
+    let pause = tiers[index].work.usual().max(MIN_PERIOD);
     Ok(Route {
         call: call.clone(),
         to: name.clone(),
-        servers: servers(tiers, place),
+        servers: servers(tiers, index),
         fan,
         enough,
         limit: call.limit.into_iter().chain(share).min().unwrap_or(u32::MAX),
@@ -243,7 +243,7 @@ fn route(tiers: &[Tier], from: &Tier, call: &Call, flags: &[String]) -> Result<R
         offer_pauses: (pause, Ns(pause.0.saturating_mul(callers.max(8).into()))),
         class: call.class.as_deref().map(Word::new),
         flag: flags.iter().position(|flag| call.flag.as_ref() == Some(flag)).map_or(0, |bit| 1 << bit),
-        via: via.map(|place| servers(tiers, place).node(0)),
+        via: via.map(|index| servers(tiers, index).node(0)),
     })
 }
 

@@ -40,8 +40,8 @@ pub(super) fn illustrate(system: &System, run: &mut Run<'_>) -> Illustration {
     let (unread, under_way): (Vec<_>, Vec<_>) = run.in_flight().into_iter().partition(|&(id, to, msg)| {
         has_queue(&system.roles[system.role_of(to)]) && unread_since(run, id, msg).is_some()
     });
-    let tier = |(place, (role, usage)): (usize, (&Role, &Usage))| {
-        let nodes = run.trace().nodes().iter().filter(|&node| system.role_of(node) == place);
+    let tier = |(index, (role, usage)): (usize, (&Role, &Usage))| {
+        let nodes = run.trace().nodes().iter().filter(|&node| system.role_of(node) == index);
         let callees = role.routes.iter().flat_map(|route| route.servers.iter().take(1).chain(route.via));
         Tier {
             name: if role.tier.name.is_empty() { "clients".to_owned() } else { role.tier.name.clone() },

@@ -34,9 +34,9 @@ pub fn warnings(scenario: &Scenario) -> Vec<String> {
         .collect();
     let (clients, reached) = (&system.roles[system.tiers().len()], reached(&system));
     let mut all = idle_fields("`clients`", &params.clients, CALL, &call_rules(&clients.routes[0], 0));
-    for (place, role) in system.tiers().iter().enumerate() {
-        let (tier, written) = (format!("tier `{}`", role.tier.name), &params.tiers[place]);
-        if !reached.contains(&place) {
+    for (index, role) in system.tiers().iter().enumerate() {
+        let (tier, written) = (format!("tier `{}`", role.tier.name), &params.tiers[index]);
+        if !reached.contains(&index) {
             all.push(format!("{tier} gets no requests: no call leads to it from the clients"));
         }
         all.extend(idle_fields(&tier, written, TIER, &tier_rules(&system, role)));
@@ -56,10 +56,10 @@ pub fn warnings(scenario: &Scenario) -> Vec<String> {
 
 fn reached(system: &System) -> Vec<usize> {
     let (mut reached, mut next) = (Vec::new(), vec![system.tiers().len()]);
-    while let Some(place) = next.pop() {
-        if !reached.contains(&place) {
-            reached.push(place);
-            let role = &system.roles[place];
+    while let Some(index) = next.pop() {
+        if !reached.contains(&index) {
+            reached.push(index);
+            let role = &system.roles[index];
             let called = role.routes.iter().map(|route| route.servers).chain(role.flag_service);
             let nodes =
                 called.map(|servers| servers.node(0)).chain(role.routes.iter().filter_map(|route| route.via));
@@ -110,8 +110,8 @@ fn tier_rules(system: &System, role: &Role) -> Vec<Rule> {
     ]
 }
 
-/// `place` is the call's index within its tier.
-fn call_rules(Route { call, servers, fan, .. }: &Route, place: usize) -> Vec<Rule> {
+/// `index` is the call's index within its tier.
+fn call_rules(Route { call, servers, fan, .. }: &Route, index: usize) -> Vec<Rule> {
     let Call { attempts, backoff, hedge, .. } = *call;
     let [timeout, deadline] = [call.timeout, call.deadline].map(|time| time.unwrap_or(Ns::NEVER));
     vec![
@@ -125,7 +125,7 @@ fn call_rules(Route { call, servers, fan, .. }: &Route, place: usize) -> Vec<Rul
         (&["breaker_wait"], call.breaker.is_some(), "`breaker`"),
         (&["over_limit"], call.limit.is_some(), "`limit`"),
         (&["cache_ttl"], call.cache.is_some(), "`cache`"),
-        (&["beside"], place > 0, "a call before it"),
+        (&["beside"], index > 0, "a call before it"),
         (&["enough"], *fan > 1, "a `fan` to several servers"),
         (&["batch"], call.items > 1, "`items` above 1"),
         (&["check_misses", "fail_open"], call.check_every.is_some(), "`check_every`"),

@@ -174,8 +174,8 @@ impl Database {
                 ctx.send(from, Msg { call: *call, key: key.clone(), body: Body::Written });
             }
             Event::Timer(Timer::Finish(call)) => {
-                let Some(place) = self.backlog.iter().position(|(other, _)| *other == call) else { return };
-                answer(call, self.backlog.remove(place).1, ctx);
+                let Some(index) = self.backlog.iter().position(|(other, _)| *other == call) else { return };
+                answer(call, self.backlog.remove(index).1, ctx);
                 if let Some((next, _)) = self.backlog.get(usize::from(params.workers) - 1) {
                     ctx.set_timer_after(Timer::Finish(*next), params.query);
                 }

@@ -82,13 +82,13 @@ impl Primary {
                 *missed = 0;
 
                 let news = before + 1..=*confirmed;
-                if let Some(&(place, id)) = self.waiting.get(0).filter(|(place, _)| news.contains(place)) {
+                if let Some(&(index, id)) = self.waiting.get(0).filter(|(index, _)| news.contains(index)) {
                     let replicas = ctx.peers();
                     let count =
-                        || Count::new(replicas, self.confirmers(place).copied(), params.wait_for.into());
+                        || Count::new(replicas, self.confirmers(index).copied(), params.wait_for.into());
                     ctx.count(("acknowledge", id), count, || {
-                        let entry = log.entries.get(place as usize - 1).text_or("a write");
-                        format!("{me} holds back {entry}: {}", self.copies(params, place))
+                        let entry = log.entries.get(index as usize - 1).text_or("a write");
+                        format!("{me} holds back {entry}: {}", self.copies(params, index))
                     });
                 }
 
@@ -168,16 +168,16 @@ impl Primary {
         self.replicas.values().map(|(confirmed, _)| *confirmed).sorted().nth_back(place).unwrap_or(0)
     }
 
-    fn confirmers(&self, place: u64) -> impl Iterator<Item = &NodeId> {
+    fn confirmers(&self, index: u64) -> impl Iterator<Item = &NodeId> {
         self.replicas
             .iter()
-            .filter(move |(_, (confirmed, _))| *confirmed >= place)
+            .filter(move |(_, (confirmed, _))| *confirmed >= index)
             .map(|(replica, _)| replica)
     }
 
-    /// Says which replicas have confirmed the write at `place`.
-    fn copies(&self, params: &Params, place: u64) -> String {
-        let replicas = self.confirmers(place).collect_vec();
+    /// Says which replicas have confirmed the write at `index`.
+    fn copies(&self, params: &Params, index: u64) -> String {
+        let replicas = self.confirmers(index).collect_vec();
         if replicas.is_empty() {
             return "no replica has confirmed it".to_owned();
         }
@@ -192,18 +192,18 @@ impl Primary {
         let before = self.waiting.len();
         let epoch = ctx.stable().log.epoch;
         let confirmed = if self.is_degraded { u64::MAX } else { self.confirmed(params) };
-        while let Some(&(place, id)) = self.waiting.get(0).filter(|(place, _)| *place <= confirmed) {
+        while let Some(&(index, id)) = self.waiting.get(0).filter(|(index, _)| *index <= confirmed) {
             self.waiting.pop_front();
-            ctx.send(id.client, Msg::Answer(Answer { id, ret: Ret::Ok, version: Some((epoch, place)) }));
+            ctx.send(id.client, Msg::Answer(Answer { id, ret: Ret::Ok, version: Some((epoch, index)) }));
 
             let entry = ctx
                 .is_inspected()
-                .then(|| ctx.stable().log.entries.get(place as usize - 1).text_or("a write"));
+                .then(|| ctx.stable().log.entries.get(index as usize - 1).text_or("a write"));
             let text = || {
                 format!(
                     "{me} acknowledges {}: {}",
                     entry.as_deref().unwrap_or_default(),
-                    self.copies(params, place)
+                    self.copies(params, index)
                 )
             };
             ctx.note(|| text() + ".");

@@ -99,7 +99,7 @@ impl Replica {
 
             let log = &ctx.stable().log;
             let mut backlog =
-                (self.applied..log.len()).rev().filter_map(|place| log.entries.get(place as usize));
+                (self.applied..log.len()).rev().filter_map(|index| log.entries.get(index as usize));
             let missed = backlog.find(|entry| entry.key == *key).cloned();
             if let Some(entry) = missed {
                 ctx.note(|| format!("{me} reads an old {key}: it has received {entry}, but not applied it."));

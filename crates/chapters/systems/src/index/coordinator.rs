@@ -93,8 +93,8 @@ impl Coordinator {
         let mut missing = Set::new();
         for shard in shards {
             let copies = ctx.peers().filter(|&copy| index.shard_at(copy) == shard).collect_vec();
-            for (place, &copy) in copies.iter().enumerate() {
-                if is_write || place == turn % copies.len() {
+            for (position, &copy) in copies.iter().enumerate() {
+                if is_write || position == turn % copies.len() {
                     missing.insert(copy);
                     ctx.send(copy, Msg::Scatter(id, op));
                 }

@@ -34,12 +34,12 @@ fn divergence(before: &World<'_, Kafka>, after: &World<'_, Kafka>) -> Option<Str
     before.nodes.iter().zip(&after.nodes).find_map(|(&(node, old), &(_, new))| {
         let from = committed_by_both(old_metadata, (leader, old_leader_disk), (node, &old.stable));
         let to = committed_by_both(metadata, (leader, leader_disk), (node, &new.stable));
-        let place = (from..to).find(|&place| leader_disk.log.get(place) != new.stable.log.get(place))?;
+        let index = (from..to).find(|&index| leader_disk.log.get(index) != new.stable.log.get(index))?;
         Some(format!(
             "{node} is in sync and has committed {} at offset {}, but the leader {leader} has committed {} there.",
-            new.stable.log.get(place)?.value,
-            place + 1,
-            leader_disk.log.get(place)?.value
+            new.stable.log.get(index)?.value,
+            index + 1,
+            leader_disk.log.get(index)?.value
         ))
     })
 }

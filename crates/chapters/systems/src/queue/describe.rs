@@ -13,7 +13,7 @@ const SHOWN: usize = 8;
 
 fn last_effects(database: &Database) -> impl Iterator<Item = &Message> {
     let count = database.effects.len();
-    (count.saturating_sub(SHOWN)..count).filter_map(|place| database.effects.get(place))
+    (count.saturating_sub(SHOWN)..count).filter_map(|index| database.effects.get(index))
 }
 
 pub(super) fn view(state: &State, Stable { outbox, backlog, database }: &Stable) -> View {

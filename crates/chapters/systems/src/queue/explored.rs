@@ -101,7 +101,7 @@ impl Modelled for Queue {
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Queue>, String> {
         fn choose<T: Copy>(name: &str, number: u64, choices: &[T]) -> Result<T, String> {
-            let choice = usize::try_from(number).ok().and_then(|place| choices.get(place));
+            let choice = usize::try_from(number).ok().and_then(|index| choices.get(index));
             choice.copied().ok_or_else(|| format!("`{name}` must be from 0 to {}", choices.len() - 1))
         }
         if set("messages") > 9 {

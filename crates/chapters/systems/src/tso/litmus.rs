@@ -92,8 +92,8 @@ fn can_interleave(rest: &mut [&[Access]], memory: &Map<char, u32>, last: Option<
     if rest.iter().all(|thread| thread.is_empty()) {
         return last.is_none_or(|last| last == memory);
     }
-    (0..rest.len()).any(|place| {
-        let thread = rest[place];
+    (0..rest.len()).any(|index| {
+        let thread = rest[index];
         let Some((access, later)) = thread.split_first() else { return false };
         let mut memory = memory.clone();
         if access.is_store {
@@ -101,9 +101,9 @@ fn can_interleave(rest: &mut [&[Access]], memory: &Map<char, u32>, last: Option<
         } else if memory.get(&access.address).copied().unwrap_or(0) != access.value {
             return false;
         }
-        rest[place] = later;
+        rest[index] = later;
         let is_possible = can_interleave(rest, &memory, last);
-        rest[place] = thread;
+        rest[index] = thread;
         is_possible
     })
 }

@@ -387,9 +387,9 @@ impl Tso {
             let mut scenario = Scenario { until: Ns::ms(300), ..Self::scenario(None) };
             scenario.workload.ops.clear();
             for (thread, core) in litmus::threads(litmus::TESTS[test]).iter().zip(0..) {
-                for (op, place) in thread.iter().zip(0..) {
+                for (op, index) in thread.iter().zip(0..) {
                     let op = Action::Op { client: NodeId::client(core), op: op.to_string(), node: None };
-                    scenario.push(Ns::ms(100 + 10 * place), op);
+                    scenario.push(Ns::ms(100 + 10 * index), op);
                 }
             }
             scenario

@@ -113,8 +113,8 @@ impl Calvin {
     /// Returns the other servers at `me`'s site, one per group.
     fn neighbours(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
         let replicas = self.params.replicas;
-        let (place, count) = (me.number() % replicas, self.groups.count());
-        (0..count).map(move |group| NodeId::server(group * replicas + place)).filter(move |&node| node != me)
+        let (index, count) = (me.number() % replicas, self.groups.count());
+        (0..count).map(move |group| NodeId::server(group * replicas + index)).filter(move |&node| node != me)
     }
 }
 

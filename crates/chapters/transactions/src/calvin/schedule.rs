@@ -90,11 +90,11 @@ pub fn obstacle(op: &Op) -> Option<&'static str> {
 }
 
 impl Schedule {
-    /// Records a group's batch at index `place`. Ignores duplicates and out-of-order batches; the server requests
+    /// Records a group's batch at index `index`. Ignores duplicates and out-of-order batches; the server requests
     /// missing ones later.
-    pub fn learn(&mut self, group: u16, place: usize, batch: &Batch) {
+    pub fn learn(&mut self, group: u16, index: usize, batch: &Batch) {
         let known = self.batches.or_default(group);
-        if known.len() == place {
+        if known.len() == index {
             known.push_back(batch.clone());
         }
     }
@@ -153,14 +153,14 @@ impl Schedule {
     pub fn free(&self, is_mine: impl Fn(&Key) -> bool) -> Vec<usize> {
         let (mut read, mut written): (Set<Key>, Set<Key>) = (Set::default(), Set::default());
         let mut free = Vec::new();
-        for (place, waiting) in self.queue.iter().enumerate() {
+        for (index, waiting) in self.queue.iter().enumerate() {
             let mine = footprint(&waiting.task.op)
                 .iter()
                 .filter(|(key, _)| is_mine(key))
                 .map(|(key, writes)| (key.clone(), *writes))
                 .collect_vec();
             if mine.iter().all(|(key, writes)| !(written.contains(key) || *writes && read.contains(key))) {
-                free.push(place);
+                free.push(index);
             }
             for (key, writes) in mine {
                 if writes {

@@ -281,27 +281,27 @@ impl Step<'_, '_> {
         (0..count).filter(|group| all.keys().any(|key| key.shard(count) == *group)).collect_vec()
     }
 
-    fn can_go_on(&self, place: usize) -> bool {
-        let waiting = &self.ctx.stable().schedule.queue[place];
+    fn can_go_on(&self, index: usize) -> bool {
+        let waiting = &self.ctx.stable().schedule.queue[index];
         !waiting.has_read
             || self.groups(&waiting.task.op).iter().all(|group| waiting.reads.contains_key(group))
     }
 
-    /// Advances the queued transaction at `place` by one step. The first step reads the local items and sends their
+    /// Advances the queued transaction at `index` by one step. The first step reads the local items and sends their
     /// values to the other groups; the second runs the transaction. If this group takes no part, the transaction is
     /// dropped.
-    fn proceed(&mut self, place: usize) {
+    fn proceed(&mut self, index: usize) {
         let mine = self.mine();
-        let waiting = self.ctx.stable().schedule.queue[place].clone();
+        let waiting = self.ctx.stable().schedule.queue[index].clone();
         let call = waiting.task.call;
         let groups = self.groups(&waiting.task.op);
         let sequencer = self.calvin.sequencer(call.client, &waiting.task.op);
         let takes_part = |group: u16| groups.contains(&group) || sequencer == Some(group);
         if !takes_part(mine) {
-            return self.ctx.persist(|disk| _ = disk.schedule.queue.remove(place));
+            return self.ctx.persist(|disk| _ = disk.schedule.queue.remove(index));
         }
         if waiting.has_read {
-            return self.run(place);
+            return self.run(index);
         }
 
         let items = &self.ctx.stable().schedule.items;
@@ -310,7 +310,7 @@ impl Step<'_, '_> {
             needed.keys().filter_map(|key| Some((key.clone(), items.get(key)?.clone()))).collect();
         self.ctx.persist(|disk| {
             disk.schedule.read.insert(call, seen.clone());
-            let waiting = &mut disk.schedule.queue[place];
+            let waiting = &mut disk.schedule.queue[index];
             waiting.has_read = true;
             waiting.reads.insert(mine, seen.clone());
         });
@@ -323,10 +323,10 @@ impl Step<'_, '_> {
     }
 
     /// Runs the whole transaction, and stores only the writes to this group's keys.
-    fn run(&mut self, place: usize) {
+    fn run(&mut self, index: usize) {
         let calvin = self.calvin;
         let mine = self.mine();
-        let waiting = self.ctx.stable().schedule.queue[place].clone();
+        let waiting = self.ctx.stable().schedule.queue[index].clone();
         let read = waiting.reads.values().flat_map(|seen| seen.iter());
         let mut items: TreeMap<Key, Value> = read.map(|(key, value)| (key.clone(), value.clone())).collect();
         let before = items.clone();
@@ -336,7 +336,7 @@ impl Step<'_, '_> {
         let is_mine = |key: &Key| key.shard(calvin.groups.count()) == mine;
         self.ctx.persist(|disk| {
             let schedule = &mut disk.schedule;
-            schedule.queue.remove(place);
+            schedule.queue.remove(index);
             for (key, value) in
                 items.iter().filter(|(key, value)| is_mine(key) && before.get(key) != Some(*value))
             {

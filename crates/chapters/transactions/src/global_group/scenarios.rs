@@ -12,8 +12,8 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(2), ..Scenario::new(GlobalGroup::NAME, nodes) };
     if replicas == 3 {
         scenario.names = groups::scenario(GlobalGroup::NAME, in_shards).names;
-        for place in 0..replicas {
-            scenario.names.insert(NodeId::server(in_shards + place), format!("G{}", place + 1));
+        for index in 0..replicas {
+            scenario.names.insert(NodeId::server(in_shards + index), format!("G{}", index + 1));
         }
     } else {
         scenario.params.insert("replicas".to_owned(), replicas.into());

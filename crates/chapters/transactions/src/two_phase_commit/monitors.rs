@@ -22,7 +22,7 @@ impl Reading {
     fn new_records(&mut self, seen: &Seen<'_, TwoPhaseCommit>) -> Vec<Record> {
         let log = &seen.stable.dt_log;
         let read = self.read.insert(seen.event.node, log.len()).unwrap_or(0);
-        (read..log.len()).filter_map(|place| log.get(place).copied()).collect_vec()
+        (read..log.len()).filter_map(|index| log.get(index).copied()).collect_vec()
     }
 }
 

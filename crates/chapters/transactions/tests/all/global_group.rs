@@ -67,7 +67,7 @@ fn a_leader_that_is_deposed_or_restarts_during_a_transfer_repeats_nothing() {
     for (node, ms) in
         [0, 8].into_iter().flat_map(|node| [335, 355, 375, 395].map(|ms| (NodeId::server(node), ms)))
     {
-        let group = (0..3).map(|place| NodeId::server(node.number() / 3 * 3 + place));
+        let group = (0..3).map(|index| NodeId::server(node.number() / 3 * 3 + index));
         let others: Vec<_> = group.filter(|&other| other != node).collect();
         let (at, back) = (Ns::ms(ms), Ns::ms(1_800));
         // The leader is cut off from its own group, but still reaches all other nodes.

@@ -101,8 +101,8 @@ pub fn history(data: Data, seed: u64) -> History {
     while history.operations.len() < count || open.iter().any(Option::is_some) {
         let client = draw.random_range(0..clients);
         let at = history.times.len() as u32;
-        if let Some(place) = open[client].take() {
-            let operation = &mut history.operations[place];
+        if let Some(position) = open[client].take() {
+            let operation = &mut history.operations[position];
             operation.ended = Some(at).filter(|_| operation.outcome != OpStatus::Unknown);
         } else if history.operations.len() < count {
             let (f, asked) = call(data, &mut draw);

@@ -116,15 +116,15 @@ fn shows(evidence: &Evidence, model: Model, ops: &[Op]) {
     };
     let shown = &evidence.operations;
     assert_eq!(only(shown), Some(false), "{model}: {evidence:?} {ops:?}");
-    for read in shown.iter().filter(|&&place| !ops[place as usize].is_write) {
-        let others: Vec<u32> = shown.iter().copied().filter(|place| place != read).collect();
+    for read in shown.iter().filter(|&&index| !ops[index as usize].is_write) {
+        let others: Vec<u32> = shown.iter().copied().filter(|index| index != read).collect();
         assert_eq!(only(&others), Some(true), "{model}: without {read}: {evidence:?} {ops:?}");
     }
     let next = evidence.cycle.iter().cycle().skip(1);
     for (edge, next) in evidence.cycle.iter().zip(next) {
         assert_eq!(edge.to, next.from, "{model}: {evidence:?}");
         assert!(shown.contains(&edge.to) && edge.from != edge.to, "{model}: {evidence:?} {ops:?}");
-        let [from, to] = [edge.from, edge.to].map(|place| ops[place as usize]);
+        let [from, to] = [edge.from, edge.to].map(|index| ops[index as usize]);
         let is_so = match edge.relation {
             Relation::Session => from.process == to.process && from.ended < to.began,
             Relation::WriteRead => {

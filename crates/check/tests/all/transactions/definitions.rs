@@ -45,9 +45,9 @@ fn see(data: Data, history: &History) -> Observation {
         .map(|operation| steps(if operation.told.is_null() { &operation.asked } else { &operation.told }))
         .collect();
     for (writer, did) in did.iter().enumerate() {
-        for (place, (is_read, key, value)) in did.iter().enumerate() {
+        for (index, (is_read, key, value)) in did.iter().enumerate() {
             if !is_read {
-                let is_last = !did[place + 1..].iter().any(|(is_read, other, _)| !is_read && other == key);
+                let is_last = !did[index + 1..].iter().any(|(is_read, other, _)| !is_read && other == key);
                 seen.writers.insert((key.clone(), value[0]), (writer, is_last));
                 seen.writes.entry(key.clone()).or_default().push((writer, value[0]));
             }
@@ -59,11 +59,11 @@ fn see(data: Data, history: &History) -> Observation {
         if operations[reader].outcome != OpStatus::Ok {
             continue;
         }
-        for (place, (is_read, key, value)) in did.iter().enumerate() {
+        for (index, (is_read, key, value)) in did.iter().enumerate() {
             if !is_read {
                 continue;
             }
-            let own = did[..place].iter().filter(|(is_read, other, _)| !is_read && other == key);
+            let own = did[..index].iter().filter(|(is_read, other, _)| !is_read && other == key);
             let own: Vec<i64> = own.map(|(_, _, value)| value[0]).collect();
             let mut others = value.clone();
             let mut is_own = false;
@@ -104,7 +104,7 @@ fn see(data: Data, history: &History) -> Observation {
             {
                 seen.uncommitted |= !is_last && writer != reader;
             }
-            seen.reads.push((reader, place, key.clone(), others));
+            seen.reads.push((reader, index, key.clone(), others));
         }
     }
     if data == Data::ListAppend {
@@ -130,9 +130,9 @@ fn permutations<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
         return vec![Vec::new()];
     }
     let mut all = Vec::new();
-    for place in 0..items.len() {
+    for index in 0..items.len() {
         let mut rest = items.to_vec();
-        let first = rest.remove(place);
+        let first = rest.remove(index);
         all.extend(permutations(&rest).into_iter().map(|mut rest| {
             rest.insert(0, first.clone());
             rest
@@ -286,18 +286,18 @@ fn dependencies(
         }
     }
     for (reader, _, key, version) in &seen.reads {
-        let Some(place) = keys.iter().position(|known| *known == key) else { continue };
-        let order = &order[place];
+        let Some(index) = keys.iter().position(|known| *known == key) else { continue };
+        let order = &order[index];
         let next = match version.last() {
             None => 0,
             Some(last) => {
                 // Only a transaction's last write to a register is a version.
                 let writer = seen.writers.get(&(key.clone(), *last)).map(|it| it.0);
-                let place = order.iter().position(|it| it.1 == *last);
-                let place = place.or_else(|| order.iter().position(|it| Some(it.0) == writer));
-                let Some(place) = place else { continue };
-                add(&mut reads, order[place].0, *reader);
-                place + 1
+                let index = order.iter().position(|it| it.1 == *last);
+                let index = index.or_else(|| order.iter().position(|it| Some(it.0) == writer));
+                let Some(index) = index else { continue };
+                add(&mut reads, order[index].0, *reader);
+                index + 1
             }
         };
         if let Some((writer, _)) = order.get(next) {
@@ -321,9 +321,9 @@ fn axioms(
     // Collect the pairs of writers that all version orders agree on.
     for orders in choices {
         let pairs = |order: &Vec<(usize, i64)>| -> BTreeSet<(usize, usize)> {
-            let later = |(place, one): (usize, &(usize, i64))| {
+            let later = |(index, one): (usize, &(usize, i64))| {
                 let one = one.0;
-                order[place + 1..]
+                order[index + 1..]
                     .iter()
                     .filter(move |other| other.0 != one)
                     .map(move |other| (one, other.0))
@@ -353,7 +353,7 @@ fn axioms(
     let none = vec![0; count];
     for order in permutations(&committed) {
         let mut places = vec![0; count];
-        order.iter().enumerate().for_each(|(place, &transaction)| places[transaction] = place + 1);
+        order.iter().enumerate().for_each(|(index, &transaction)| places[transaction] = index + 1);
         let follows = |edges: &Edges| {
             (0..count).all(|one| {
                 (0..count).all(|other| edges[one] >> other & 1 == 0 || places[one] < places[other])

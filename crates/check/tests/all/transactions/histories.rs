@@ -7,16 +7,16 @@ use serde_json::{Value, json};
 /// marks a failed transaction, and `A?:` an unknown outcome.
 pub fn at_once(lines: &[&str]) -> History {
     let count = lines.len() as u32;
-    written(lines, |place| (place, count + place))
+    written(lines, |index| (index, count + index))
 }
 
 pub fn in_turn(lines: &[&str]) -> History {
-    written(lines, |place| (2 * place, 2 * place + 1))
+    written(lines, |index| (2 * index, 2 * index + 1))
 }
 
 fn written(lines: &[&str], when: impl Fn(u32) -> (u32, u32)) -> History {
     let mut history = History { times: vec![None; 2 * lines.len()], ..History::default() };
-    for (place, line) in (0..).zip(lines) {
+    for (position, line) in (0..).zip(lines) {
         let (client, did) = line.split_once(": ").unwrap();
         let (outcome, client) = match client.split_at(1) {
             (client, "!") => (OpStatus::Fail, client),
@@ -31,7 +31,7 @@ fn written(lines: &[&str], when: impl Fn(u32) -> (u32, u32)) -> History {
         let asked =
             told.iter().map(|step| if step[0] == "r" { json!(["r", step[1], null]) } else { step.clone() });
         let asked: Value = asked.collect();
-        let (began, ended) = when(place);
+        let (began, ended) = when(position);
         history.operations.push(Operation {
             index: u64::from(began),
             process: process as u32,
@@ -201,26 +201,26 @@ impl Source {
         if self.below(3) == 0 {
             (1..operations.len())
                 .rev()
-                .for_each(|place| operations.swap(place, self.random.random_range(0..=place)));
+                .for_each(|index| operations.swap(index, self.random.random_range(0..=index)));
         }
         let mut open: Vec<usize> = Vec::new();
         let mut at = 0;
         let together = self.below(4);
-        for place in 0..operations.len() {
-            let process = operations[place].process;
+        for index in 0..operations.len() {
+            let process = operations[index].process;
             while open.len() > together || open.iter().any(|&other| operations[other].process == process) {
                 let first = open.remove(self.random.random_range(0..open.len()));
                 operations[first].ended = Some(at);
                 at += 1;
             }
-            (operations[place].began, operations[place].index) = (at, u64::from(at));
+            (operations[index].began, operations[index].index) = (at, u64::from(at));
             at += 1;
-            if operations[place].outcome != OpStatus::Unknown {
-                open.push(place);
+            if operations[index].outcome != OpStatus::Unknown {
+                open.push(index);
             }
         }
-        for place in open {
-            operations[place].ended = Some(at);
+        for index in open {
+            operations[index].ended = Some(at);
             at += 1;
         }
         history.times = vec![None; at as usize];

@@ -29,10 +29,10 @@ pub(super) fn write(
 ) -> Result<Code, Failure> {
     let course = || labs::course().iter().map(|lab| lab.id.clone()).collect();
     let sources: Vec<String> = if args.labs.is_empty() { course() } else { args.labs.clone() };
-    for (place, source) in sources.iter().enumerate() {
+    for (index, source) in sources.iter().enumerate() {
         let name = folder_of(source);
         if let Some(other) =
-            sources[..place].iter().find(|other| *other != source && folder_of(other) == name)
+            sources[..index].iter().find(|other| *other != source && folder_of(other) == name)
         {
             return Failure::bad(format!(
                 "`{other}` and `{source}` would both be drawn into `{name}`: draw one at a time"
@@ -128,29 +128,29 @@ fn figures(
         let cover = svg(scenes.cover()?.shapes(&lab.steps[0], room(&lab.steps[0])), None);
         figures.push(("cover".to_owned(), diagram::typeface::without_faces(&cover)));
     }
-    for (place, step) in lab.steps.iter().enumerate() {
+    for (index, step) in lab.steps.iter().enumerate() {
         let exercise = AnyExercise::sample(step.exercise, registry)?;
         let text = exercise.as_ref().map_or_else(|| labs::summed_up(&step.prose), AnyExercise::question);
         for (beat, ending) in
             [(StepBeat::Tell, ""), (StepBeat::Answer, "-answer"), (StepBeat::Solution, "-solution")]
         {
-            let name = format!("{}{ending}", place + 1);
+            let name = format!("{}{ending}", index + 1);
             if is_wanted(&name) && (beat == StepBeat::Tell || (args.answers && step.beats().contains(&beat)))
             {
                 let shapes =
                     match exercise.as_ref().and_then(|it| it.shapes(beat == StepBeat::Answer, room(step))) {
                         Some(shapes) => Ok(shapes),
-                        None => scenes.at(place, beat).map(|scene| scene.shapes(step, room(step))),
+                        None => scenes.at(index, beat).map(|scene| scene.shapes(step, room(step))),
                     };
-                let shapes = shapes.map_err(|why| format!("step {}: {why}", place + 1))?;
+                let shapes = shapes.map_err(|why| format!("step {}: {why}", index + 1))?;
                 let caption = Caption { heading: &step.title, text: &text };
                 figures.push((name, svg(shapes, Some(caption))));
             }
         }
-        let names = (1..).map(|number| format!("{}-chart-{number}", place + 1));
+        let names = (1..).map(|number| format!("{}-chart-{number}", index + 1));
         for (name, chart) in names.zip(&step.charts).filter(|(name, _)| is_wanted(name)) {
-            let job = chart.computed(lab.scenario_of(place), registry);
-            let job = job.map_err(|why| format!("step {}: {why}", place + 1))?;
+            let job = chart.computed(lab.scenario_of(index), registry);
+            let job = job.map_err(|why| format!("step {}: {why}", index + 1))?;
             let width = match args.size {
                 FigureSize::Slide => SLIDE.width,
                 FigureSize::Desk => Room::DESK.width,

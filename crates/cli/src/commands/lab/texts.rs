@@ -60,16 +60,16 @@ pub(super) fn list() -> String {
 }
 
 pub(super) fn steps(id: &str, lab: &Lab) -> String {
-    (0..lab.steps.len()).map(|place| step(id, lab, place)).collect()
+    (0..lab.steps.len()).map(|index| step(id, lab, index)).collect()
 }
 
-fn step(id: &str, lab: &Lab, place: usize) -> String {
-    let Some(step) = lab.steps.get(place) else { return String::new() };
+fn step(id: &str, lab: &Lab, index: usize) -> String {
+    let Some(step) = lab.steps.get(index) else { return String::new() };
     let (title, chapter, heading) =
         (escape_markup(&lab.title), escape_markup(&lab.chapter), escape_markup(&step.title));
-    let (number, count) = (place + 1, lab.steps.len());
+    let (number, count) = (index + 1, lab.steps.len());
     let protocol = escape_markup(&lab.scenario.protocol);
-    let intro = match place {
+    let intro = match index {
         0 => format!("<p class=\"claim\">{}</p>{}", emphasis_to_html(lab.lead()), blocks(&lab.intro)),
         _ => String::new(),
     };
@@ -100,7 +100,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
 </div>
 <nav class=\"steps\" aria-label=\"Steps\">{}<span class=\"dots\"></span>{}</nav>
 </section>\n",
-        to(place > 0, place, "Back", ""),
+        to(index > 0, index, "Back", ""),
         to(number < count, number + 1, "Continue", " strong"),
     )
 }
@@ -158,12 +158,12 @@ fn with_controls(step: &Step, is_after: bool, skipped: usize) -> String {
     for control in step.controls.iter().filter(|control| control.is_after == is_after) {
         let (label, setting) =
             (escape_markup(&control.label), escape_markup(&control.settings[control.initial].name));
-        let place = control.place.max(done);
-        html += &with_asides(&prose[done..place], Some(step));
+        let index = control.index.max(done);
+        html += &with_asides(&prose[done..index], Some(step));
         html += &format!(
             "<div class=\"lab-controls\"><div class=\"lab-control\"><div class=\"control-row\"><span class=\"control-label\">{label}</span><span>{setting}</span></div></div></div>"
         );
-        done = place;
+        done = index;
     }
     html + &with_asides(&prose[done..], Some(step))
 }
@@ -227,7 +227,7 @@ fn inlines(content: &[Inline]) -> String {
 /// Escapes `text` and renders both Markdown emphasis and code spans as `<em>`.
 fn emphasis_to_html(text: &str) -> String {
     let parts = text.split(['*', '`']).enumerate();
-    let part = |(place, part): (usize, &str)| match place % 2 {
+    let part = |(index, part): (usize, &str)| match index % 2 {
         0 => escape_markup(part),
         _ => format!("<em>{}</em>", escape_markup(part)),
     };

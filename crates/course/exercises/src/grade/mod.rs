@@ -179,21 +179,21 @@ impl Grader {
 
     fn add_lab(&mut self, id: &str, points: Option<Points>) -> Result<(), String> {
         let lab = self.labs.get(id).cloned().ok_or_else(|| format!("the lab `{id}` is missing"))?;
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             let item = |what: &str, subject| Item {
-                id: format!("{id}/{} {what}", place + 1),
+                id: format!("{id}/{} {what}", index + 1),
                 title: step.title.clone(),
                 subject,
             };
             if let Some(prediction) = &step.prediction {
-                let question = item("question", Subject::Question(id.to_owned(), place));
-                let scenario = lab.scenario_of(place);
+                let question = item("question", Subject::Question(id.to_owned(), index));
+                let scenario = lab.scenario_of(index);
                 let right = right(prediction, protocol(&self.registry, scenario)?, scenario)?;
                 self.choices.insert(question.id.clone(), (prediction.clone(), right));
                 self.add(question, points);
             }
             if step.task.is_some() {
-                self.add(item("task", Subject::Task(id.to_owned(), place)), points);
+                self.add(item("task", Subject::Task(id.to_owned(), index)), points);
             }
         }
         Ok(())
@@ -275,8 +275,8 @@ impl Grader {
             (Subject::Question(..), Some(answers), _) => {
                 let Some((question, right)) = self.choices.get(&item.id) else { return Mark::Missing.into() };
                 Cell::from(match question.choice_of(&answers[0]) {
-                    Some(place) if right[place] => Mark::Right,
-                    Some(place) => Mark::Wrong(question.choices[place].text.clone()),
+                    Some(index) if right[index] => Mark::Right,
+                    Some(index) => Mark::Wrong(question.choices[index].text.clone()),
                     None if question.kind() != AnswerKind::Choice || answers[0] == GAVE_UP => {
                         Mark::Wrong(tidy(&answers[0]))
                     }

@@ -68,7 +68,7 @@ impl Grader {
     /// A warning for each program that keeps points only because a check could not decide.
     pub fn undecided(&self, grades: &Grades) -> Vec<String> {
         let mut warnings = Vec::new();
-        for (place, row) in grades.rows.iter().enumerate() {
+        for (index, row) in grades.rows.iter().enumerate() {
             for item in &self.items {
                 let Some(checked) = self.checked(item, &row.work) else { continue };
                 if self.assignment.version == 1 && checked.cell.mark != Mark::Right {
@@ -79,7 +79,7 @@ impl Grader {
                 if !cases.is_empty() {
                     warnings.push(format!(
                         "{}, {}: the check could not decide {cases}. That costs no points, so read the program",
-                        grades.label(place),
+                        grades.label(index),
                         item.id
                     ));
                 }

@@ -27,8 +27,8 @@ pub(super) fn work(tally: &Tally) -> u64 {
 /// The number of servers in a round. `sizes` must not be empty.
 pub(super) fn size(round: u64, sizes: &[u16]) -> u16 {
     let cycle = round as usize / STRATEGIES.len();
-    let place = round as usize % STRATEGIES.len();
-    sizes[(cycle + place) % sizes.len()]
+    let index = round as usize % STRATEGIES.len();
+    sizes[(cycle + index) % sizes.len()]
 }
 
 pub(super) fn with_strategy(hunt: Hunt, round: u64) -> Hunt {

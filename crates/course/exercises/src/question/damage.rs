@@ -42,9 +42,9 @@ impl Question {
         let (event, broken) = own.find_map(|&event| {
             Some((event, played.situation(draw, Some(event)).filter(|it| it.rows == self.rows)?.parts))
         })?;
-        let place =
+        let index =
             broken.iter().zip(&self.parts).position(|(broken, right)| broken.answer != right.answer)?;
-        if answers.get(place) != Some(&broken[place].answer) {
+        if answers.get(index) != Some(&broken[index].answer) {
             return None;
         }
 

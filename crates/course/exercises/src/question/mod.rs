@@ -185,7 +185,7 @@ impl Question {
     pub fn wrong_parts(&self, answers: &[String]) -> Vec<&Part> {
         let parts = self.parts.iter().enumerate();
         parts
-            .filter(|(place, part)| !answers.get(*place).is_some_and(|given| part.accepts(given)))
+            .filter(|(index, part)| !answers.get(*index).is_some_and(|given| part.accepts(given)))
             .map(|(_, part)| part)
             .collect()
     }

@@ -97,10 +97,10 @@ impl Question {
         }
 
         let cell = |(name, value): &(String, String)| format!("{name}: {value}");
-        let body = (0..all.iter().map(Vec::len).max().unwrap_or(0)).map(|place| {
+        let body = (0..all.iter().map(Vec::len).max().unwrap_or(0)).map(|index| {
             line(
                 String::new(),
-                all.iter().map(|values| values.get(place).map(cell).unwrap_or_default()).collect(),
+                all.iter().map(|values| values.get(index).map(cell).unwrap_or_default()).collect(),
             )
         });
         [line(self.heading.clone(), titles.collect())].into_iter().chain(body).collect()

@@ -97,9 +97,9 @@ impl Index {
         }
 
         let mut postings = vec![Vec::new(); vocabulary.term_count()];
-        for (place, sentence) in sentences.iter().enumerate() {
+        for (index, sentence) in sentences.iter().enumerate() {
             for &term in &sentence.terms {
-                postings[term].push(place);
+                postings[term].push(index);
             }
         }
         postings.iter_mut().for_each(Vec::dedup);
@@ -123,17 +123,17 @@ impl Index {
         let scores = self.score(&query);
         let least = highest(&scores.documents) * MIN_SHARE;
         let mut places: Vec<usize> = (0..self.documents.len()).collect();
-        places.retain(|&place| scores.documents[place] > least);
+        places.retain(|&index| scores.documents[index] > least);
         places.sort_by(|&one, &other| scores.documents[other].total_cmp(&scores.documents[one]));
 
-        places.into_iter().map(|place| self.hit(&self.documents[place], &query, &scores)).collect()
+        places.into_iter().map(|index| self.hit(&self.documents[index], &query, &scores)).collect()
     }
 
     /// Whether at least half of the query's words (not counting fillers) are unknown, and none of the others occurs in
     /// a title or keyword.
     fn is_off_topic(&self, query: &Query) -> bool {
         let is_name =
-            |&place: &usize| matches!(self.sentences[place].source.field, Field::Title | Field::Keyword);
+            |&index: &usize| matches!(self.sentences[index].source.field, Field::Title | Field::Keyword);
         let has_subject = query.subject.iter().any(|&term| self.sentences_with(term).iter().any(is_name));
         query.unknown_words >= query.subject.len().max(1) && !has_subject
     }
@@ -169,11 +169,11 @@ impl Index {
         let mut best = self.zero_scores();
         for phrase in &clue.phrases {
             let mut matches = self.sentences_with(phrase[0]).to_vec();
-            matches.retain(|&place| contains(&self.sentences[place].terms, phrase));
+            matches.retain(|&index| contains(&self.sentences[index].terms, phrase));
 
             let mut counts = vec![0.0; self.documents.len()];
-            for &place in &matches {
-                let sentence = &self.sentences[place];
+            for &index in &matches {
+                let sentence = &self.sentences[index];
                 counts[sentence.document] += self.count_of_match(sentence);
             }
 
@@ -181,8 +181,8 @@ impl Index {
             for (score, count) in best.documents.iter_mut().zip(counts) {
                 *score = score.max(weight * count / (count + K1));
             }
-            for place in matches {
-                best.sentences[place] = best.sentences[place].max(weight);
+            for index in matches {
+                best.sentences[index] = best.sentences[index].max(weight);
             }
         }
         best
@@ -214,12 +214,12 @@ impl Index {
         }
 
         let mut best = 0.0;
-        for place in document.sentences.clone() {
-            let sentence = &self.sentences[place].source;
+        for index in document.sentences.clone() {
+            let sentence = &self.sentences[index].source;
             let score = match sentence.field {
-                Field::Prose => scores.sentences[place],
+                Field::Prose => scores.sentences[index],
                 // Prefer to show prose: it tells the reader more than a heading with the same words.
-                Field::Heading => scores.sentences[place] * 0.8,
+                Field::Heading => scores.sentences[index] * 0.8,
                 Field::Title | Field::Keyword | Field::Background => continue,
             };
             if score > best {

@@ -64,8 +64,8 @@ impl QueryReader {
         words.retain(|word| !self.vocabulary.is_stop_word(word));
 
         let mut terms = Vec::new();
-        for (place, word) in words.iter().enumerate() {
-            let candidates = self.candidates(word, place + 1 == words.len());
+        for (index, word) in words.iter().enumerate() {
+            let candidates = self.candidates(word, index + 1 == words.len());
             terms.extend(candidates.into_iter().max_by_key(|&term| frequency(term)));
         }
         let subject: Vec<Term> = terms.iter().copied().filter(|term| !self.fillers.contains(term)).collect();

@@ -53,9 +53,9 @@ fn always_taking_the_same_place_is_no_better_than_guessing() {
             let listed = step.prediction.as_ref().filter(|question| question.instruction().is_none());
             let Some((question, right)) = listed.zip(right) else { continue };
             let right = question.choices[question.choice_of(right).unwrap()].text.as_str();
-            let place = question.for_audience().iter().position(|(_, choice)| choice.text == right).unwrap();
+            let index = question.for_audience().iter().position(|(_, choice)| choice.text == right).unwrap();
             let counts = if orders(question).len() == 1 { &mut scales } else { &mut shuffled };
-            counts[place] += 1;
+            counts[index] += 1;
         }
     }
     // No position may hold the right answer much more often than chance: about 1/2 for shuffled questions, which mostly

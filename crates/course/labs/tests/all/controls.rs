@@ -51,7 +51,7 @@ fn a_switch_between_scenarios_reports_on_each_run() {
     );
     let lab = lab("dynamo", &[&keys]).unwrap();
     let control = &lab.steps[0].controls[0];
-    assert_eq!((control.initial, control.is_slider, control.place), (1, false, 1));
+    assert_eq!((control.initial, control.is_slider, control.index), (1, false, 1));
     let line = |setting| {
         let mut run = (find("dynamo").unwrap().start)(lab.controlled(0, &[setting], all()).unwrap()).unwrap();
         run.run_until(lab.scenario.until, 100_000);

@@ -13,8 +13,8 @@ fn every_term_has_a_meaning_of_one_sentence_and_stands_once_in_the_list() {
     assert!(glossary().len() >= 40);
     let names: Vec<String> =
         glossary().iter().flat_map(|term| &term.names).map(|name| name.to_lowercase()).collect();
-    for (place, name) in names.iter().enumerate() {
-        assert!(!names[..place].contains(name), "{name} is there twice");
+    for (index, name) in names.iter().enumerate() {
+        assert!(!names[..index].contains(name), "{name} is there twice");
     }
     for term in glossary() {
         let meaning = &term.meaning;

@@ -29,11 +29,11 @@ fn every_stop_of_every_lesson_shows_what_it_says() {
         };
         let holds =
             |stop: usize, at: usize| judge.holds(&lesson.stops[stop].that, Key::end_of(lesson.stops[at].at));
-        for (place, stop) in lesson.stops.iter().enumerate() {
-            must(holds(place, place), format!("{:?} at {}", stop.that, stop.at));
+        for (index, stop) in lesson.stops.iter().enumerate() {
+            must(holds(index, index), format!("{:?} at {}", stop.that, stop.at));
         }
         let answers: Vec<usize> =
-            (0..lesson.stops.len()).filter(|&place| lesson.stops[place].answers).collect();
+            (0..lesson.stops.len()).filter(|&index| lesson.stops[index].answers).collect();
         must(matches!(answers[..], [1 | 2]), "one or two presses lead to the answer".to_owned());
         must(answers.iter().all(|&answer| !holds(answer, 0)), "it opens with its answer".to_owned());
         must(lesson.stops.is_sorted_by_key(|stop| stop.at), "its stops are not in order".to_owned());

@@ -19,9 +19,9 @@ fn run(scenario: &Scenario, more: &[Entry]) -> Box<dyn Session> {
 fn sweep_every_task_of_the_course_says_what_is_missing_until_it_is_done() {
     for (id, text) in sample(catalog()) {
         let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             let Some(task) = &step.task else { continue };
-            let given = lab.scenario_of(place);
+            let given = lab.scenario_of(index);
             let missing = |more: &[Entry]| {
                 let session = run(given, more);
                 Judge::new(&*session, &given.script).missing(&task.when, end(&*session))
@@ -37,12 +37,12 @@ fn sweep_every_task_of_the_course_says_what_is_missing_until_it_is_done() {
 #[test]
 fn what_is_reached_is_no_longer_missing_and_what_is_not_is_told_with_what_is_so_instead() {
     let lab = read("spec/echo", find("spec/echo").expect("it is there"), all()).expect("it reads");
-    let place =
+    let index =
         lab.steps.iter().position(|step| step.task.as_ref().is_some_and(|task| task.goal.contains("chain")));
-    let place = place.expect("it asks for a chain");
-    let task = lab.steps[place].task.as_ref().expect("it is this one");
-    let session = run(lab.scenario_of(place), &[]);
-    let missing = Judge::new(&*session, &lab.scenario_of(place).script).missing(&task.when, end(&*session));
+    let index = index.expect("it asks for a chain");
+    let task = lab.steps[index].task.as_ref().expect("it is this one");
+    let session = run(lab.scenario_of(index), &[]);
+    let missing = Judge::new(&*session, &lab.scenario_of(index).script).missing(&task.when, end(&*session));
     assert_eq!(missing, ["C's “parent” is “B” (in this run: A)", "D's “parent” is “C” (in this run: A)"]);
 }
 

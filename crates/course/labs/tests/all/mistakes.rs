@@ -42,7 +42,7 @@ fn every_wrong_run_cut_event_and_message_has_a_picture_of_its_own() {
     let mut undrawn = Vec::new();
     for (id, lab) in labs() {
         let scenes = Scenes::new(lab, all());
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             let Some(question) = &step.prediction else { continue };
             let choices = &question.choices;
             let can_be_drawn = matches!(question.kind(), AnswerKind::Event | AnswerKind::Message)
@@ -54,10 +54,10 @@ fn every_wrong_run_cut_event_and_message_has_a_picture_of_its_own() {
                 continue;
             }
 
-            let right = picture(&scenes.at(place, StepBeat::Answer).unwrap(), step);
-            let mistakes = choices.iter().filter_map(|choice| scenes.mistake(place, &choice.text));
+            let right = picture(&scenes.at(index, StepBeat::Answer).unwrap(), step);
+            let mistakes = choices.iter().filter_map(|choice| scenes.mistake(index, &choice.text));
             if mistakes.filter(|scene| picture(scene, step) != right).count() + 1 != choices.len() {
-                undrawn.push(format!("{id}/{}", place + 1));
+                undrawn.push(format!("{id}/{}", index + 1));
             }
         }
     }

@@ -14,8 +14,8 @@ fn lab(id: &str) -> Lab {
 }
 
 fn step(lab: &Lab, title: &str) -> Scenario {
-    let place = lab.steps.iter().position(|step| step.title == title).expect("the step is there");
-    lab.scenario_of(place).clone()
+    let index = lab.steps.iter().position(|step| step.title == title).expect("the step is there");
+    lab.scenario_of(index).clone()
 }
 
 fn run(scenario: Scenario) -> Box<dyn Session> {

@@ -19,8 +19,8 @@ fn run(scenario: Scenario) -> Box<dyn Session> {
 fn step(lab: &str, title: &str) -> Scenario {
     let text = find(lab).expect("it is there");
     let lab = read(lab, text, all()).unwrap_or_else(|error| panic!("{error}"));
-    let place = lab.steps.iter().position(|step| step.title == title).expect("it has this step");
-    lab.steps[..=place].iter().rev().find_map(|step| step.scenario.clone()).unwrap_or(lab.scenario)
+    let index = lab.steps.iter().position(|step| step.title == title).expect("it has this step");
+    lab.steps[..=index].iter().rev().find_map(|step| step.scenario.clone()).unwrap_or(lab.scenario)
 }
 
 fn entered(session: &dyn Session, node: NodeId) -> Option<Ns> {

@@ -10,9 +10,9 @@ fn lab(id: &str) -> Lab {
 #[test]
 fn the_short_course_needs_no_other_lab_and_few_questions_have_two_choices() {
     let mut questions = Vec::new();
-    for (place, id) in SHORT_COURSE.into_iter().enumerate() {
+    for (index, id) in SHORT_COURSE.into_iter().enumerate() {
         let lab = lab(id);
-        assert!(lab.needs.iter().all(|need| SHORT_COURSE[..place].contains(&need.as_str())), "{id}");
+        assert!(lab.needs.iter().all(|need| SHORT_COURSE[..index].contains(&need.as_str())), "{id}");
         assert!(lab.steps.iter().any(|step| !step.pauses().is_empty()), "{id} builds up");
         questions.extend(lab.steps.into_iter().filter_map(|step| step.prediction));
     }

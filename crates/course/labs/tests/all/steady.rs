@@ -22,10 +22,10 @@ fn orders(lab: &Lab, scenes: &Scenes<'_>, step: usize) -> Vec<Vec<String>> {
     shown.extend(of.prediction.iter().flat_map(|it| &it.choices).map(|choice| scenes.choice(step, choice)));
     let mut orders: Vec<_> = shown.into_iter().map(|scene| lanes(&scene.unwrap())).collect();
 
-    for (place, control) in of.controls.iter().enumerate() {
+    for (index, control) in of.controls.iter().enumerate() {
         let mut settings: Vec<usize> = of.controls.iter().map(|control| control.initial).collect();
         for setting in 0..if control.is_slider { 1 } else { control.settings.len() } {
-            settings[place] = setting;
+            settings[index] = setting;
             // A lab may refuse a setting.
             let scene =
                 lab.controlled(step, &settings, all()).and_then(|it| scenes.opening(step, &it, false));

@@ -38,9 +38,9 @@ fn ordered_changes(text: &str) -> Vec<&'static str> {
 fn every_solution_hint_and_feedback_has_its_tools() {
     let mut lacking = Vec::new();
     for (id, lab) in labs() {
-        for (place, step) in lab.steps.iter().enumerate() {
+        for (index, step) in lab.steps.iter().enumerate() {
             let Some(task) = &step.task else { continue };
-            let tools = lab.tools(place).unwrap();
+            let tools = lab.tools(index).unwrap();
 
             let mut needed: Vec<_> = task.solution.iter().map(|entry| entry.action.name()).collect();
             let feedback = task.misses.iter().map(|miss| &miss.say).chain(&task.late);
@@ -50,7 +50,7 @@ fn every_solution_hint_and_feedback_has_its_tools() {
 
             // A crash inside an event is a crash too.
             needed.retain(|kind| !tools.iter().flat_map(|tool| tool.kinds).any(|it| it.starts_with(kind)));
-            lacking.extend(needed.iter().map(|kind| format!("{id}/{}: {kind}", place + 1)));
+            lacking.extend(needed.iter().map(|kind| format!("{id}/{}: {kind}", index + 1)));
         }
     }
     assert!(lacking.is_empty(), "{lacking:#?}");

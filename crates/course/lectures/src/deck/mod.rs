@@ -85,8 +85,8 @@ impl<'a> SlideMaker<'a> {
     /// Returns a failing claim for each gap in the evidence on a lab's slides.
     pub fn check(&self, lab: &Rc<Lab>) -> Vec<Claim> {
         let mut claims = Vec::new();
-        for (place, step) in lab.steps.iter().enumerate() {
-            let gaps = match self.lab_beats(&Beat::of_lab("", lab, place..place + 1)) {
+        for (index, step) in lab.steps.iter().enumerate() {
+            let gaps = match self.lab_beats(&Beat::of_lab("", lab, index..index + 1)) {
                 Ok(slides) => slides.into_iter().flat_map(|slide| slide.gaps).collect(),
                 Err(why) => vec![why],
             };

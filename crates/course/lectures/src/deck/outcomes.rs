@@ -21,9 +21,9 @@ const MAX_FAULTS: usize = 2;
 pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
     let mut moments: Vec<Key> = story.episodes(end).into_iter().flat_map(|it| of_episode(run, it)).collect();
     for &(fault, _) in story.faults(end).iter().rev() {
-        let place = moments.partition_point(|&moment| moment < fault);
-        if moments.get(place).is_none_or(|next| next.at > fault.at) {
-            moments.insert(place, fault);
+        let index = moments.partition_point(|&moment| moment < fault);
+        if moments.get(index).is_none_or(|next| next.at > fault.at) {
+            moments.insert(index, fault);
         }
     }
 
@@ -31,11 +31,11 @@ pub(super) fn moments(run: &dyn Session, story: &Story, end: Key) -> Vec<Key> {
     let trace = run.trace();
     for overlapping in trace.moves().chunk_by(|one, next| next.at <= one.end) {
         let rest = Key::end_of(overlapping[0].end).min(end);
-        let place = moments.partition_point(|&moment| moment <= rest);
+        let index = moments.partition_point(|&moment| moment <= rest);
         let has_messages = overlapping.iter().any(|it| it.at < it.end && !it.is_wait);
-        match moments[..place].last_mut().filter(|last| overlapping[0].start() <= **last) {
+        match moments[..index].last_mut().filter(|last| overlapping[0].start() <= **last) {
             Some(last) if has_messages => *last = rest,
-            None if has_messages && overlapping[0].start() <= end => moments.insert(place, rest),
+            None if has_messages && overlapping[0].start() <= end => moments.insert(index, rest),
             _ => {}
         }
     }
@@ -72,7 +72,7 @@ fn is_in_flight(run: &dyn Session, episode: Episode<'_>) -> bool {
 pub(super) fn sharing<'a>(run: &dyn Session, story: &'a Story, now: Key) -> Vec<Episode<'a>> {
     let mut earlier = story.episodes(now);
     earlier.pop();
-    earlier.split_off(earlier.iter().rposition(|&it| !is_in_flight(run, it)).map_or(0, |place| place + 1))
+    earlier.split_off(earlier.iter().rposition(|&it| !is_in_flight(run, it)).map_or(0, |index| index + 1))
 }
 
 /// The moments of an episode that get a slide. Usually that is its end. If the node's status or counts have changed
@@ -152,8 +152,8 @@ pub(super) fn slide(run: &dyn Session, story: &Story, previous: Option<Key>, now
         && sentences.len() == faults.len() + 1
         && words::is_short(&(answers.join(". ") + &sentences.join(". ")))
     {
-        let place = recent.partition_point(|&(at, _)| at < first.end());
-        sentences.splice(place..place, answers);
+        let index = recent.partition_point(|&(at, _)| at < first.end());
+        sentences.splice(index..index, answers);
     }
 
     if sentences.is_empty() {

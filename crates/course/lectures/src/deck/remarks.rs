@@ -34,17 +34,17 @@ pub(super) fn add_to(
             continue;
         }
 
-        let mut place = drafts.partition_point(|it| it.now <= stop.at);
-        if drafts[..place].last().is_none_or(|it| it.now <= before.at) {
-            drafts.insert(place, draft(stop.at));
-            place += 1;
+        let mut index = drafts.partition_point(|it| it.now <= stop.at);
+        if drafts[..index].last().is_none_or(|it| it.now <= before.at) {
+            drafts.insert(index, draft(stop.at));
+            index += 1;
         }
 
-        let mut question = drafts[place - 1].clone();
-        drafts[place - 1].slide.text.extend((!stop.note.is_empty()).then(|| stop.note.clone()));
+        let mut question = drafts[index - 1].clone();
+        drafts[index - 1].slide.text.extend((!stop.note.is_empty()).then(|| stop.note.clone()));
         if !stop.question.is_empty() {
             question.slide.title.clone_from(&stop.question);
-            drafts.insert(place, question);
+            drafts.insert(index, question);
         }
     }
 }

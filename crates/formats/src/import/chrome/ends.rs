@@ -24,12 +24,12 @@ pub(super) fn pair(mut bounds: Vec<Bound>) -> Vec<Slice> {
             slices.push(Slice { to: i64::MAX, ..slice });
             continue;
         }
-        let Some(place) = slice_closed_by(&slices, open, &slice) else {
+        let Some(index) = slice_closed_by(&slices, open, &slice) else {
             // An operation may have begun before the recording did.
             slices.extend(slice.is_point.then(|| Slice { name: format!("{} ends", slice.name), ..slice }));
             continue;
         };
-        let begun = &mut slices[open.remove(place)];
+        let begun = &mut slices[open.remove(index)];
         begun.to = slice.from;
         if !begun.attributes.is_empty() && !slice.attributes.is_empty() {
             begun.attributes.push('\n');
@@ -45,8 +45,8 @@ fn slice_closed_by(slices: &[Slice], open: &[usize], end: &Slice) -> Option<usiz
     /// Limits the search among open operations with the same id.
     const DEPTH: usize = 64;
     let depth = if end.is_point { DEPTH } else { 1 };
-    let fit = |&place: &usize| {
-        let begun = &slices[open[place]];
+    let fit = |&index: &usize| {
+        let begun = &slices[open[index]];
         (begun.name == end.name, begun.lane == end.lane)
     };
     (open.len().saturating_sub(depth)..open.len()).max_by_key(fit)

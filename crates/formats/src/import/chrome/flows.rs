@@ -6,7 +6,7 @@ pub(super) struct Point {
     /// The key shared by all points of one flow.
     pub flow: String,
     /// The point's index in file order.
-    pub place: usize,
+    pub index: usize,
     pub at: i64,
     pub lane: u32,
     /// The index of the bound slice, once resolved.
@@ -56,21 +56,21 @@ pub(super) enum BindingPoint {
 /// Connects the slices along each flow, in time order. `processes` holds each lane's process.
 pub(super) fn connect(slices: &[Slice], points: &mut Vec<Point>, processes: &[String]) -> Flows {
     tie(slices, points);
-    for (slice, place) in slices.iter().zip(0..) {
+    for (slice, index) in slices.iter().zip(0..) {
         let Some((flow, comes_in, goes_out)) = &slice.flow else { continue };
         if *comes_in || *goes_out {
             points.push(Point {
                 flow: format!("bind_id {flow}"),
-                place: points.len(),
+                index: points.len(),
                 at: slice.from,
                 lane: slice.lane,
-                slice: Some(place),
+                slice: Some(index),
                 role: Role::of(*comes_in, *goes_out),
                 tie: BindingPoint::Named,
             });
         }
     }
-    points.sort_by(|one, other| (&one.flow, one.at, one.place).cmp(&(&other.flow, other.at, other.place)));
+    points.sort_by(|one, other| (&one.flow, one.at, one.index).cmp(&(&other.flow, other.at, other.index)));
     let mut flows = Flows::default();
     for flow in points.chunk_by(|one, other| one.flow == other.flow) {
         if let [end @ Point { role: Role::End, .. }, start @ Point { role: Role::Start, .. }] = flow {
@@ -102,7 +102,7 @@ pub(super) fn connect(slices: &[Slice], points: &mut Vec<Point>, processes: &[St
 fn tie(slices: &[Slice], points: &mut [Point]) {
     points.sort_by_key(|point| (point.lane, point.at));
     let proper: Vec<u32> =
-        (0..slices.len() as u32).filter(|&place| !slices[place as usize].is_point).collect();
+        (0..slices.len() as u32).filter(|&index| !slices[index as usize].is_point).collect();
     let (mut begun, mut open) = (0, Vec::new());
     for point in points.iter_mut() {
         while slices.get(begun).is_some_and(|slice| (slice.lane, slice.from) <= (point.lane, point.at)) {
@@ -126,13 +126,13 @@ fn tie(slices: &[Slice], points: &mut [Point]) {
 }
 
 fn next_slice_on_lane(slices: &[Slice], proper: &[u32], point: &Point) -> Option<u32> {
-    let start = |place: u32| (slices[place as usize].lane, slices[place as usize].from);
-    let later = proper.partition_point(|&place| start(place) < (point.lane, point.at));
-    proper.get(later).copied().filter(|&place| start(place).0 == point.lane)
+    let start = |index: u32| (slices[index as usize].lane, slices[index as usize].from);
+    let later = proper.partition_point(|&index| start(index) < (point.lane, point.at));
+    proper.get(later).copied().filter(|&index| start(index).0 == point.lane)
 }
 
 fn slice_starting_at(slices: &[Slice], point: &Point) -> Option<u32> {
-    let place = slices.partition_point(|slice| (slice.lane, slice.from) < (point.lane, point.at));
-    let slice = slices.get(place)?;
-    ((slice.lane, slice.from) == (point.lane, point.at)).then_some(place as u32)
+    let index = slices.partition_point(|slice| (slice.lane, slice.from) < (point.lane, point.at));
+    let slice = slices.get(index)?;
+    ((slice.lane, slice.from) == (point.lane, point.at)).then_some(index as u32)
 }

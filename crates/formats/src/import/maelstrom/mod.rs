@@ -138,7 +138,7 @@ struct Builder<'a> {
 
 impl<'a> Builder<'a> {
     fn event(&mut self, lane: &str, label: String, line: u32) -> u32 {
-        self.events.push(Event { lane: self.lanes.place(lane), label, at: None, line });
+        self.events.push(Event { lane: self.lanes.index_of(lane), label, at: None, line });
         self.events.len() as u32 - 1
     }
 
@@ -191,7 +191,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
     let mut builder = Builder::default();
     for (node, _) in ends() {
         builder.nodes.insert(node);
-        builder.lanes.place(node);
+        builder.lanes.index_of(node);
     }
     for (node, other) in ends().filter(|(_, other)| !builder.nodes.contains(other)) {
         builder.partners.entry(other).or_default().insert(node);
@@ -200,8 +200,8 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalT
     // `others` counts plain lines since the last message. `unsure` counts those that could belong to either of two
     // nodes' logs.
     let (mut others, mut unsure) = (0, 0);
-    for (place, (number, line)) in lines.iter().enumerate() {
-        pauses::after(place, pause).await;
+    for (index, (number, line)) in lines.iter().enumerate() {
+        pauses::after(index, pause).await;
         match line {
             Line::Other(text) => {
                 builder.event(node, one_line(text), *number);

@@ -10,8 +10,8 @@ const MAX_MERGE_CANDIDATES: usize = 64;
 
 /// Merges duplicates and fragments. `Span::lane` must still be the process index.
 pub(super) fn merge(spans: &mut Vec<Span>, processes: &Processes, notes: &mut Vec<String>) {
-    let mut order: Vec<usize> = (0..spans.len()).filter(|&place| spans[place].id != Id::default()).collect();
-    order.sort_by_key(|&place| (&spans[place].id, spans[place].is_fragment));
+    let mut order: Vec<usize> = (0..spans.len()).filter(|&index| spans[index].id != Id::default()).collect();
+    order.sort_by_key(|&index| (&spans[index].id, spans[index].is_fragment));
     let mut pairs = Vec::new();
     for group in
         order.chunk_by(|&one, &other| spans[one].id == spans[other].id).filter(|group| group.len() > 1)
@@ -48,8 +48,8 @@ pub(super) fn merge(spans: &mut Vec<Span>, processes: &Processes, notes: &mut Ve
 /// Appends `(target, span to merge)` pairs for a group of spans with one id. Fragments must come last in `group`.
 fn pair(spans: &[Span], group: &[usize], processes: &Processes, pairs: &mut Vec<(usize, usize)>) {
     let (mut wholes, mut by_start) = (Vec::new(), BTreeMap::new());
-    for &place in group {
-        let span = &spans[place];
+    for &index in group {
+        let span = &spans[index];
         let whole = if span.is_fragment {
             let service = processes.service(span.lane);
             let fits = |whole: &usize| service == UNKNOWN || service == processes.service(spans[*whole].lane);
@@ -57,14 +57,14 @@ fn pair(spans: &[Span], group: &[usize], processes: &Processes, pairs: &mut Vec<
                 |whole: &usize| (spans[*whole].lane != span.lane, spans[*whole].is_shared != span.is_shared);
             wholes.iter().copied().take(MAX_MERGE_CANDIDATES).filter(fits).min_by_key(distance)
         } else {
-            let first = *by_start.entry((span.lane, span.at, span.is_shared)).or_insert(place);
+            let first = *by_start.entry((span.lane, span.at, span.is_shared)).or_insert(index);
             let name = &spans[first].name;
             Some(first)
-                .filter(|_| first != place && (*name == span.name || name.is_empty() || span.name.is_empty()))
+                .filter(|_| first != index && (*name == span.name || name.is_empty() || span.name.is_empty()))
         };
         match whole {
-            Some(whole) => pairs.push((whole, place)),
-            None => wholes.push(place),
+            Some(whole) => pairs.push((whole, index)),
+            None => wholes.push(index),
         }
     }
 }

@@ -41,7 +41,7 @@ impl Processes {
     }
 
     /// Returns a process's index, adding it if needed. All processes must have the same number of parts.
-    pub fn place(&mut self, parts: Vec<String>) -> u32 {
+    pub fn index_of(&mut self, parts: Vec<String>) -> u32 {
         *self.places.entry(parts).or_insert_with_key(|parts| {
             self.all.push(parts.clone());
             self.all.len() as u32 - 1
@@ -52,7 +52,7 @@ impl Processes {
         let part =
             |(key, word): &(&str, &str)| attribute(key).map(|value| format!("{word}{}", one_line(&value)));
         let parts = PROCESS_ATTRIBUTES.iter().map(|key| part(key).unwrap_or_default());
-        self.place(std::iter::once(service.to_owned()).chain(parts).collect())
+        self.index_of(std::iter::once(service.to_owned()).chain(parts).collect())
     }
 
     pub(super) fn service(&self, process: u32) -> &str {
@@ -84,7 +84,7 @@ impl Processes {
         for (name, members) in groups {
             let is_taken = lanes.places.contains_key(&name);
             let lane =
-                lanes.place(&if is_taken { format!("{name} ({})", lanes.names.len() + 1) } else { name });
+                lanes.index_of(&if is_taken { format!("{name} ({})", lanes.names.len() + 1) } else { name });
             members.iter().for_each(|&process| places[process as usize] = lane);
         }
         spans.iter_mut().for_each(|span| span.lane = places[span.lane as usize]);

@@ -50,8 +50,8 @@ fn describe(name: &str, old: Option<&Value>, new: &Value, parts: &mut Vec<String
             difference(name, [old, new].map(|values| values.iter().map(Value::to_string).collect()), parts);
         }
         (Value::Sequence(old), Value::Sequence(new), _) if old.len() == new.len() => {
-            for (place, (old, new)) in (1..).zip(old.iter().zip(new)).filter(|(_, (old, new))| old != new) {
-                describe(&format!("{name}[{place}]"), Some(old), new, parts);
+            for (index, (old, new)) in (1..).zip(old.iter().zip(new)).filter(|(_, (old, new))| old != new) {
+                describe(&format!("{name}[{index}]"), Some(old), new, parts);
             }
         }
         _ => {

@@ -23,7 +23,7 @@ const MASTER_COLOURS: &str = "<p:clrMapOvr><a:masterClrMapping/></p:clrMapOvr>";
 /// A slide's relations are its layout, its notes and its link, in this order.
 const LINK_RELATION: &str = "rId3";
 
-/// A relation's kind and target. Its id is `rId` and its place in the list, from 1.
+/// A relation's kind and target. Its id is `rId` and its index in the list, from 1.
 type Relation = (&'static str, String);
 
 /// The path below `ppt` of a numbered part. Folders, files, relations and content types all use the kind's name.

@@ -34,9 +34,9 @@ pub(super) fn difference(trace: &ExternalTrace) -> Option<String> {
     if run.trace().order().len() != ids.len() {
         return Some(format!("{} events instead of {}", run.trace().order().len(), ids.len()));
     }
-    for ((event, &id), place) in trace.events().iter().zip(&ids).zip(0..) {
+    for ((event, &id), index) in trace.events().iter().zip(&ids).zip(0..) {
         let past: Vec<u32> =
-            (0..trace.lanes().len() as u32).map(|lane| trace.vector_entry(place, lane)).collect();
+            (0..trace.lanes().len() as u32).map(|lane| trace.vector_entry(index, lane)).collect();
         if run.trace().past(id) != past {
             return Some(format!("{id} has the past {:?}, and not {past:?}", run.trace().past(id)));
         }

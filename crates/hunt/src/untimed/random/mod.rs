@@ -138,14 +138,14 @@ impl Draw {
     /// Picks one of `nodes`, or any server if there is none.
     fn one_of(&mut self, nodes: &[NodeId]) -> NodeId {
         let nodes = if nodes.is_empty() { &self.servers } else { nodes };
-        nodes[self.director.dice.place(nodes.len())]
+        nodes[self.director.dice.index_of(nodes.len())]
     }
 
     /// Adds random candidates to a group, until it has `size` members.
     fn fill_up(&mut self, mut group: Vec<NodeId>, mut candidates: Vec<NodeId>, size: usize) -> Vec<NodeId> {
         candidates.retain(|node| !group.contains(node));
         while group.len() < size && !candidates.is_empty() {
-            group.push(candidates.swap_remove(self.dice().place(candidates.len())));
+            group.push(candidates.swap_remove(self.dice().index_of(candidates.len())));
         }
         group
     }

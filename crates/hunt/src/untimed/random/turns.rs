@@ -53,7 +53,7 @@ impl Draw {
         });
 
         let count = self.dice().one_of([1, 1, 3, 8]);
-        let first = self.dice().place(names.len().saturating_sub(count) + 1);
+        let first = self.dice().index_of(names.len().saturating_sub(count) + 1);
         for name in names.into_iter().skip(first).take(count) {
             self.director.deliver(name);
         }

@@ -200,9 +200,9 @@ impl Machine<'_> {
             return private.map_or_else(|| self.heap.set(this, key, value), lacks_private);
         };
         if private.is_some()
-            && let Some(place) = self.heap.find(object, key)?
+            && let Some(index) = self.heap.find(object, key)?
         {
-            return self.heap.unlocked_body(object).map(|body| body.items.set(place, value));
+            return self.heap.unlocked_body(object).map(|body| body.items.set(index, value));
         }
 
         match (self.find_member(object, key)?, private) {

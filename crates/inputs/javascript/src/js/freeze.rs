@@ -56,7 +56,7 @@ impl Heap {
         let mut unkept = freezer.complete_table().err();
         let on_disk = freezer.table.len();
 
-        for (place, variable) in variables.iter_mut().enumerate() {
+        for (index, variable) in variables.iter_mut().enumerate() {
             // A fast path: most variables are functions, numbers and short strings, which need no freezing.
             if !variable.is_object() && freezer.heap.try_burn(1 + variable.weight()) {
                 continue;
@@ -67,13 +67,13 @@ impl Heap {
                 Ok(Some(frozen)) => *variable = frozen,
                 Ok(None) => {}
                 Err(mut stop) => {
-                    let global = program.globals().nth(place);
+                    let global = program.globals().nth(index);
                     stop.line =
                         global.map_or_else(|| program.line_of(freezer.heap, variable), |global| global.line);
                     // The old value cannot be restored if it holds a reference, which would point into the previous
                     // table.
                     *variable =
-                        before.get(place).filter(|old| !old.is_linked()).cloned().unwrap_or(Value::Hole);
+                        before.get(index).filter(|old| !old.is_linked()).cloned().unwrap_or(Value::Hole);
                     unkept.get_or_insert(stop);
                 }
             }
@@ -138,9 +138,9 @@ impl<'a> Freezer<'a> {
             for list in [&body.keys, &body.items] {
                 work += list.weight();
                 let mut from = 0;
-                while let Some((place, part)) = list.next_linked(from) {
+                while let Some((index, part)) = list.next_linked(from) {
                     pending.push((part.clone(), base));
-                    from = place + 1;
+                    from = index + 1;
                 }
             }
         }
@@ -208,23 +208,23 @@ impl<'a> Freezer<'a> {
     fn into_data(mut self, what: &str) -> Result<Vec<Value>> {
         self.complete_table()?;
         if self.target == Target::Copy {
-            for place in 0..self.table.len() {
-                self.table[place] = self.without_shapes(self.table[place].clone())?;
+            for index in 0..self.table.len() {
+                self.table[index] = self.without_shapes(self.table[index].clone())?;
             }
         }
 
         match self.table.iter().find(|object| object.summary().has_function).map(path_to_function) {
             None => Ok(self.table),
             Some((path, found)) => {
-                let place = if path.is_empty() { path } else { format!(", but has one in `{path}`") };
+                let index = if path.is_empty() { path } else { format!(", but has one in `{path}`") };
                 refuse(match self.heap.kind(found) {
                     Some(Kind::Promise(_)) => {
-                        format!("{what} cannot hold a promise{place}. Is an `await` missing?")
+                        format!("{what} cannot hold a promise{index}. Is an `await` missing?")
                     }
                     Some(Kind::Iterator(_)) => {
-                        format!("{what} cannot hold an iterator{place}. Make it an array with `[...]`")
+                        format!("{what} cannot hold an iterator{index}. Make it an array with `[...]`")
                     }
-                    _ => format!("{what} cannot hold a function{place}"),
+                    _ => format!("{what} cannot hold a function{index}"),
                 })
             }
         }
@@ -243,8 +243,8 @@ impl<'a> Freezer<'a> {
         self.heap.burn(2 + body.items.len())?;
 
         let mut plain = Body::new(body.kind, List::default());
-        for (place, item) in body.items.iter().enumerate() {
-            match body.keys.get(place) {
+        for (index, item) in body.items.iter().enumerate() {
+            match body.keys.get(index) {
                 Some(key) if body.is_private(key) => continue,
                 Some(key) => plain.keys.push(self.without_shapes(key.clone())?),
                 None => {}
@@ -322,12 +322,12 @@ impl<'a> Freezer<'a> {
     ) -> Result<Cow<'l, List>> {
         if let Kind::Iterator(_) = kind
             && let Some(source) = items.get(0).and_then(|source| self.heap.referent(source, base))
-            && let Some(place) = items.get(1).and_then(Value::as_index)
+            && let Some(index) = items.get(1).and_then(Value::as_index)
             && self.heap.slots[source].removed > 0
         {
-            self.heap.burn(place / 8)?;
-            let holes = self.heap.body(source).keys.iter().take(place).filter(|key| key.is_hole()).count();
-            items.to_mut().set(1, Value::count(place - holes));
+            self.heap.burn(index / 8)?;
+            let holes = self.heap.body(source).keys.iter().take(index).filter(|key| key.is_hole()).count();
+            items.to_mut().set(1, Value::count(index - holes));
         }
         self.list(items, base, depth)
     }
@@ -335,11 +335,11 @@ impl<'a> Freezer<'a> {
     fn list<'l>(&mut self, mut list: Cow<'l, List>, base: usize, depth: u32) -> Result<Cow<'l, List>> {
         let Some(depth) = depth.checked_sub(1) else { return too_deep() };
         let mut from = 0;
-        while let Some((place, value)) = list.next_linked(from) {
+        while let Some((index, value)) = list.next_linked(from) {
             if let Some(frozen) = self.value(value, base, depth)? {
-                list.to_mut().set(place, frozen);
+                list.to_mut().set(index, frozen);
             }
-            from = place + 1;
+            from = index + 1;
         }
         Ok(list)
     }
@@ -400,15 +400,15 @@ fn path_to_function(mut value: &Value) -> (String, &Value) {
     let mut path = String::new();
     while let Value::Frozen(frozen) = value
         && matches!(frozen.body.kind, Kind::Array | Kind::Object | Kind::Error | Kind::Map | Kind::Set)
-        && let Some((place, item)) =
+        && let Some((index, item)) =
             frozen.body.items.iter().enumerate().find(|(_, item)| item.summary().has_function)
     {
-        path += &match frozen.body.keys.get(place) {
+        path += &match frozen.body.keys.get(index) {
             Some(key @ Value::Text(name)) if frozen.body.kind != Kind::Map => {
                 format!(".{}", private_name(key).unwrap_or(name))
             }
             Some(key) if key.is_primitive() => format!(".get({})", key.show(40)),
-            _ => format!("[{place}]"),
+            _ => format!("[{index}]"),
         };
         value = item;
     }

@@ -49,8 +49,8 @@ impl Heap {
                 *ours == *theirs
             };
             if !is_equal {
-                for (place, object) in replaced {
-                    self.table[place] = object;
+                for (index, object) in replaced {
+                    self.table[index] = object;
                 }
                 return Ok(false);
             }
@@ -68,10 +68,10 @@ impl Heap {
         let mut pairs = vec![(ours.clone(), theirs.clone())];
         while let Some((ours, mut theirs)) = pairs.pop() {
             if let Value::Shared(number) = theirs {
-                let place = base + number;
-                theirs = self.table.get(place).cloned().unwrap_or_default();
+                let index = base + number;
+                theirs = self.table.get(index).cloned().unwrap_or_default();
                 if matches!(theirs, Value::Frozen(_)) {
-                    replaced.push((place, std::mem::replace(&mut self.table[place], ours.clone())));
+                    replaced.push((index, std::mem::replace(&mut self.table[index], ours.clone())));
                 }
             }
 
@@ -92,11 +92,11 @@ impl Heap {
             }
 
             self.burn(self.places(object) / 8)?;
-            for (place, key) in frozen.body.keys.iter().enumerate() {
-                pairs.push((self.key_at(object, place)?.unwrap_or_default(), key.clone()));
+            for (index, key) in frozen.body.keys.iter().enumerate() {
+                pairs.push((self.key_at(object, index)?.unwrap_or_default(), key.clone()));
             }
-            for (place, item) in frozen.body.items.iter().enumerate() {
-                pairs.push((self.item(object, place)?, item.clone()));
+            for (index, item) in frozen.body.items.iter().enumerate() {
+                pairs.push((self.item(object, index)?, item.clone()));
             }
         }
         Ok(true)

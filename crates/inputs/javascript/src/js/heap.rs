@@ -355,7 +355,7 @@ impl Heap {
     /// Returns the slot of a live object, a shared object or a built-in list, and thaws it if necessary. Returns `None`
     /// for any other frozen tree, and for a value that is not an object.
     pub(super) fn referent(&mut self, value: &Value, base: usize) -> Option<usize> {
-        let place = match value {
+        let index = match value {
             Value::Live(object) => return Some(*object),
             Value::Frozen(frozen) => {
                 return frozen.fixed.map(|name| self.fixed_slot(name, frozen.body.items.clone()));
@@ -364,12 +364,12 @@ impl Heap {
             _ => return None,
         };
 
-        let object = match std::mem::take(self.table.get_mut(place)?) {
+        let object = match std::mem::take(self.table.get_mut(index)?) {
             Value::Frozen(frozen) if frozen.fixed.is_none() => self.add(Content::Frozen(frozen), base),
             other => self.referent(&other, base)?,
         };
-        self.slots[object].is_on_disk |= place < self.on_disk;
-        self.table[place] = Value::Live(object);
+        self.slots[object].is_on_disk |= index < self.on_disk;
+        self.table[index] = Value::Live(object);
         Some(object)
     }
 
@@ -394,13 +394,13 @@ impl Heap {
         Ok(object.map(Value::Live).unwrap_or_default())
     }
 
-    /// Thaws `part`, a key or an item of `owner`. `list` selects the owner's keys or its items, and `place` is the
+    /// Thaws `part`, a key or an item of `owner`. `list` selects the owner's keys or its items, and `index` is the
     /// index in that list.
     fn thaw_part(
         &mut self,
         owner: usize,
         part: Value,
-        place: usize,
+        index: usize,
         list: fn(&mut Body) -> &mut List,
     ) -> Result<Value> {
         let is_reference = matches!(part, Value::Shared(_));
@@ -412,26 +412,26 @@ impl Heap {
         {
             self.slots[object].owner = Some(owner);
             self.slots[object].is_on_disk = self.slots[owner].is_on_disk;
-            list(self.own(owner)?).set(place, live.clone());
+            list(self.own(owner)?).set(index, live.clone());
         }
         Ok(live)
     }
 
-    /// Returns the item at index `place`, or `Value::Hole` if there is none. Reading it twice gives the same object.
-    pub fn item(&mut self, object: usize, place: usize) -> Result<Value> {
-        match self.body(object).items.get(place).cloned() {
+    /// Returns the item at index `index`, or `Value::Hole` if there is none. Reading it twice gives the same object.
+    pub fn item(&mut self, object: usize, index: usize) -> Result<Value> {
+        match self.body(object).items.get(index).cloned() {
             Some(item @ (Value::Frozen(_) | Value::Shared(_) | Value::Graph(_))) => {
-                self.thaw_part(object, item, place, |body| &mut body.items)
+                self.thaw_part(object, item, index, |body| &mut body.items)
             }
             item => Ok(item.unwrap_or(Value::Hole)),
         }
     }
 
-    /// Returns the key at index `place`. Reading it twice gives the same object.
-    pub(super) fn key_at(&mut self, table: usize, place: usize) -> Result<Option<Value>> {
-        match self.body(table).keys.get(place).cloned() {
+    /// Returns the key at index `index`. Reading it twice gives the same object.
+    pub(super) fn key_at(&mut self, table: usize, index: usize) -> Result<Option<Value>> {
+        match self.body(table).keys.get(index).cloned() {
             Some(key @ (Value::Frozen(_) | Value::Shared(_))) => {
-                self.thaw_part(table, key, place, |body| &mut body.keys).map(Some)
+                self.thaw_part(table, key, index, |body| &mut body.keys).map(Some)
             }
             key => Ok(key),
         }
@@ -439,7 +439,7 @@ impl Heap {
 
     pub fn items(&mut self, object: usize, places: std::ops::Range<usize>) -> Result<Vec<Value>> {
         self.burn(places.len() / 2)?;
-        places.map(|place| self.item(object, place)).collect()
+        places.map(|index| self.item(object, index)).collect()
     }
 
     pub(super) fn all_items(&mut self, object: usize) -> Result<Vec<Value>> {
@@ -478,26 +478,26 @@ impl Heap {
         }
 
         let body = self.body(iterator);
-        let (Kind::Iterator(view), Some(&Value::Live(source)), Some(mut place)) =
+        let (Kind::Iterator(view), Some(&Value::Live(source)), Some(mut index)) =
             (body.kind, body.items.get(0), body.items.get(1).and_then(Value::as_index))
         else {
             return Ok(None);
         };
-        while self.body(source).keys.get(place).is_some_and(Value::is_hole) {
+        while self.body(source).keys.get(index).is_some_and(Value::is_hole) {
             self.burn(1)?;
-            place += 1;
+            index += 1;
         }
         self.burn(1)?;
-        let is_over = place >= self.places(source);
-        self.own(iterator)?.items.set(1, if is_over { Value::Null } else { Value::count(place + 1) });
+        let is_over = index >= self.places(source);
+        self.own(iterator)?.items.set(1, if is_over { Value::Null } else { Value::count(index + 1) });
         if is_over {
             return Ok(None);
         }
-        let key = self.key_at(source, place)?.unwrap_or(Value::count(place));
+        let key = self.key_at(source, index)?.unwrap_or(Value::count(index));
         if view == View::Keys {
             return Ok(Some(key));
         }
-        let item = self.item(source, place)?.or_undefined();
+        let item = self.item(source, index)?.or_undefined();
         if view == View::Values { Ok(Some(item)) } else { self.array(vec![key, item]).map(Some) }
     }
 

@@ -134,7 +134,7 @@ impl<'a> Lexer<'a> {
     fn token(&mut self) -> Result<TokenKind, String> {
         let rest = self.rest();
         let Some(first) = rest.chars().next() else { return Ok(TokenKind::End) };
-        let has_digit_at = |place: usize| rest.as_bytes().get(place).is_some_and(u8::is_ascii_digit);
+        let has_digit_at = |index: usize| rest.as_bytes().get(index).is_some_and(u8::is_ascii_digit);
         let is_at_start = matches!(&self.source[..self.at], "" | "\u{feff}");
         if self.eat("//") || (is_at_start && self.eat("#!")) {
             self.skip_while(|letter| !matches!(letter, '\n' | '\u{2028}' | '\u{2029}'));
@@ -246,7 +246,7 @@ impl<'a> Lexer<'a> {
             Some('1'..='9') => None,
             Some('0') if self.rest().starts_with(|next: char| next.is_ascii_digit()) => None,
             Some(letter) => {
-                let control = "0btnvfr".find(letter).map(|place| [0, 8, 9, 10, 11, 12, 13][place]);
+                let control = "0btnvfr".find(letter).map(|index| [0, 8, 9, 10, 11, 12, 13][index]);
                 Some(control.unwrap_or(letter.into()))
             }
         };

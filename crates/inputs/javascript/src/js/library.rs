@@ -54,7 +54,7 @@ impl Program {
             .or_else(|| LIBRARY_ONLY_BUILTINS.into_iter().find(|&known| known == name).map(Value::Builtin))
     }
 
-    /// The place of the library's `openRequests` among the top-level variables.
+    /// The index of the library's `openRequests` among the top-level variables.
     pub fn open_requests_slot(&self) -> Option<usize> {
         self.library_function("quorum")?;
         let scope = self.scopes.iter().rfind(|scope| scope.parent.is_none())?;

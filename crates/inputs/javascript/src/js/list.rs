@@ -43,10 +43,10 @@ impl List {
         (self.chunks.len() + self.tail.len()) / 8
     }
 
-    pub fn get(&self, place: usize) -> Option<&Value> {
-        match self.chunks.get(place / ITEMS_PER_CHUNK) {
-            Some(chunk) => chunk.values.get(place % ITEMS_PER_CHUNK),
-            None => self.tail.get(place - self.chunks.len() * ITEMS_PER_CHUNK),
+    pub fn get(&self, index: usize) -> Option<&Value> {
+        match self.chunks.get(index / ITEMS_PER_CHUNK) {
+            Some(chunk) => chunk.values.get(index % ITEMS_PER_CHUNK),
+            None => self.tail.get(index - self.chunks.len() * ITEMS_PER_CHUNK),
         }
     }
 
@@ -62,15 +62,15 @@ impl List {
         }
     }
 
-    /// Panics if the index `place` is out of range.
-    pub fn set(&mut self, place: usize, value: Value) {
+    /// Panics if the index `index` is out of range.
+    pub fn set(&mut self, index: usize, value: Value) {
         self.plain_hash = None;
-        match self.chunks.get_mut(place / ITEMS_PER_CHUNK) {
+        match self.chunks.get_mut(index / ITEMS_PER_CHUNK) {
             Some(chunk) => {
                 let chunk = Arc::make_mut(chunk);
-                (chunk.values.make_mut()[place % ITEMS_PER_CHUNK], chunk.summary) = (value, None);
+                (chunk.values.make_mut()[index % ITEMS_PER_CHUNK], chunk.summary) = (value, None);
             }
-            None => self.tail.make_mut()[place % ITEMS_PER_CHUNK] = value,
+            None => self.tail.make_mut()[index % ITEMS_PER_CHUNK] = value,
         }
     }
 

@@ -29,8 +29,8 @@ impl Heap {
     }
 
     /// An item of an array of the server's own memory.
-    pub fn peek_item<'a>(&'a self, array: &'a Value, place: usize) -> Option<&'a Value> {
-        self.body_of(array)?.items.get(place)
+    pub fn peek_item<'a>(&'a self, array: &'a Value, index: usize) -> Option<&'a Value> {
+        self.body_of(array)?.items.get(index)
     }
 
     /// A field of an object of the server's own memory.

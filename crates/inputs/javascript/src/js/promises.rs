@@ -17,7 +17,7 @@ enum Job {
 #[derive(Default)]
 pub(super) struct Jobs {
     queue: VecDeque<Job>,
-    /// The rejected promises that have no reaction yet, with their place in `rejections`.
+    /// The rejected promises that have no reaction yet, with their index in `rejections`.
     unhandled: BTreeMap<usize, usize>,
     /// The reason of each rejection in this step, with an error that records the line where it happened.
     rejections: Vec<(Value, Interruption)>,
@@ -168,12 +168,12 @@ impl Machine<'_> {
             }?;
         }
 
-        while let Some((_, place)) = self.jobs.unhandled.pop_first() {
-            let reason = self.jobs.rejections[place].0.clone();
+        while let Some((_, index)) = self.jobs.unhandled.pop_first() {
+            let reason = self.jobs.rejections[index].0.clone();
             if !self.is_timeout(&reason)? {
                 // The first rejection with this reason has the line that threw it.
                 let first = self.jobs.rejections.iter().position(|(other, _)| other.is(&reason));
-                return Err(Box::new(self.jobs.rejections.swap_remove(first.unwrap_or(place)).1));
+                return Err(Box::new(self.jobs.rejections.swap_remove(first.unwrap_or(index)).1));
             }
             let message = self.heap.field(&reason, "message")?;
             let note = format!("The handler gives up: {}.", self.heap.show_bare(&message, 200));

@@ -65,36 +65,36 @@ impl Heap {
         refuse(format!("{} has no field `{}`{advice}", self.type_name(object), self.show_bare(key, 40)))
     }
 
-    /// The place of an object's own key.
-    fn own_place(&mut self, table: usize, key: &Value) -> Result<Option<usize>> {
+    /// The index of an object's own key.
+    fn own_index(&mut self, table: usize, key: &Value) -> Result<Option<usize>> {
         let Value::Text(name) = key else { return self.key(key).and_then(|key| self.find(table, &key)) };
         match self.find(table, key)? {
             None if INHERITED_NAMES.contains(&name.as_str()) => {
                 refuse(format!("objects have no `{name}` here"))
             }
             None => private_name(key).map_or(Ok(None), lacks_private),
-            place => Ok(place),
+            index => Ok(index),
         }
     }
 
     pub(super) fn get(&mut self, object: &Value, key: &Value) -> Result<Value> {
         let kind = self.kind(object);
         if let (&Value::Live(table), Some(Kind::Object | Kind::Error | Kind::Class)) = (object, kind) {
-            return self.own_place(table, key)?.map_or(Ok(Value::Undefined), |place| self.item(table, place));
+            return self.own_index(table, key)?.map_or(Ok(Value::Undefined), |index| self.item(table, index));
         }
 
         let is_number = key.as_number().is_some() || index(key).is_some();
         match (object, kind, key.as_text()) {
             (&Value::Live(array), Some(Kind::Array), Some("length")) => Ok(Value::count(self.places(array))),
             (&Value::Live(array), Some(Kind::Array), _) if is_number => index(key)
-                .map_or(Ok(Value::Undefined), |place| self.item(array, place).map(Value::or_undefined)),
+                .map_or(Ok(Value::Undefined), |index| self.item(array, index).map(Value::or_undefined)),
             (&Value::Live(table), Some(Kind::Map | Kind::Set), Some("size")) => {
                 Ok(Value::count(self.size(table)))
             }
             (Value::Text(text), _, name) if is_number || name == Some("length") => {
                 self.burn(object.weight())?;
                 match index(key) {
-                    Some(place) if place < length(text) => substring(self, text, place..place + 1),
+                    Some(index) if index < length(text) => substring(self, text, index..index + 1),
                     _ if is_number => Ok(Value::Undefined),
                     _ => Ok(Value::count(length(text))),
                 }
@@ -118,9 +118,9 @@ impl Heap {
         }
 
         match (object, kind, index(key), value.as_index()) {
-            (&Value::Live(array), Some(Kind::Array), Some(place), _) => {
-                self.resize(array, self.places(array).max(place + 1))?;
-                self.body_mut(array).map(|body| body.items.set(place, value))
+            (&Value::Live(array), Some(Kind::Array), Some(index), _) => {
+                self.resize(array, self.places(array).max(index + 1))?;
+                self.body_mut(array).map(|body| body.items.set(index, value))
             }
             (&Value::Live(array), Some(Kind::Array), _, Some(len)) if key.as_text() == Some("length") => {
                 self.resize(array, len)
@@ -150,9 +150,9 @@ impl Heap {
     /// JavaScript's `key in object`.
     pub(super) fn has(&mut self, object: &Value, key: &Value) -> Result<bool> {
         match (object, self.kind(object)) {
-            (&Value::Live(table), Some(Kind::Object)) => Ok(self.own_place(table, key)?.is_some()),
+            (&Value::Live(table), Some(Kind::Object)) => Ok(self.own_index(table, key)?.is_some()),
             (&Value::Live(array), Some(Kind::Array)) if key.as_number().is_some() => Ok(index(key)
-                .and_then(|place| self.body(array).items.get(place))
+                .and_then(|index| self.body(array).items.get(index))
                 .is_some_and(|item| !item.is_hole())),
             _ => refuse(
                 "`in` looks for the key of an object. An array has `includes`, and a Set or a Map has `has`",
@@ -167,7 +167,7 @@ impl Heap {
             );
         };
         let key = self.key(key)?;
-        self.find(table, &key)?.map_or(Ok(()), |place| self.remove(table, place))
+        self.find(table, &key)?.map_or(Ok(()), |index| self.remove(table, index))
     }
 
     /// The keys and values that `Object.entries` lists.
@@ -176,10 +176,10 @@ impl Heap {
             (_, Some(Kind::Object)) => self.entries(object),
             (&Value::Live(array), Some(Kind::Array)) => {
                 let items = self.items(array, 0..self.places(array))?.into_iter().enumerate();
-                let name = |place: usize| -> EcoString { eco_format!("{place}") };
+                let name = |index: usize| -> EcoString { eco_format!("{index}") };
                 Ok(items
                     .filter(|(_, item)| !item.is_hole())
-                    .map(|(place, item)| (Value::Text(name(place)), item))
+                    .map(|(index, item)| (Value::Text(name(index)), item))
                     .collect())
             }
             (_, Some(Kind::Map | Kind::Set)) => refuse(format!(

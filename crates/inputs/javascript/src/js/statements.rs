@@ -39,8 +39,8 @@ impl<'a> Machine<'a> {
     ) -> Result<()> {
         self.reach_line(function.line);
         if let Value::Live(closure) = *callee {
-            for (place, capture) in function.captures.iter().enumerate() {
-                self.stack[self.frame + capture.inner] = self.heap.item(closure, place)?;
+            for (index, capture) in function.captures.iter().enumerate() {
+                self.stack[self.frame + capture.inner] = self.heap.item(closure, index)?;
             }
         }
         self.enter(function.scope)?;
@@ -50,8 +50,8 @@ impl<'a> Machine<'a> {
         if let Some(name) = function.own_name {
             self.write_to(name, callee.clone(), true)?;
         }
-        for (place, parameter) in function.parameters.iter().enumerate() {
-            self.bind(parameter, arguments.get(place).cloned().unwrap_or_default(), true)?;
+        for (index, parameter) in function.parameters.iter().enumerate() {
+            self.bind(parameter, arguments.get(index).cloned().unwrap_or_default(), true)?;
         }
         let Some(rest) = &function.rest else { return Ok(()) };
         let others =
@@ -339,11 +339,11 @@ impl<'a> Machine<'a> {
         let value = self.eval(it.value)?;
         self.enter(it.scope)?;
         self.heap.burn(it.cases.len() / 4)?;
-        for (place, (test, _)) in it.cases.iter().enumerate() {
+        for (index, (test, _)) in it.cases.iter().enumerate() {
             if let Some(test) = test
                 && self.eval(*test)?.is(&value)
             {
-                return Ok(place);
+                return Ok(index);
             }
         }
         Ok(it.cases.iter().position(|(test, _)| test.is_none()).unwrap_or(it.cases.len()))

@@ -32,9 +32,9 @@ impl Body {
     pub(super) fn order(&self) -> Vec<usize> {
         let rank = |key: &Value| key.as_text().filter(|_| self.kind == Kind::Object).and_then(index_in);
         let keys = self.keys.iter().enumerate().filter(|(_, key)| !key.is_hole() && !self.is_private(key));
-        let mut ranked: Vec<_> = keys.map(|(place, key)| (rank(key).unwrap_or(usize::MAX), place)).collect();
+        let mut ranked: Vec<_> = keys.map(|(index, key)| (rank(key).unwrap_or(usize::MAX), index)).collect();
         ranked.sort_unstable();
-        ranked.into_iter().map(|(_, place)| place).collect()
+        ranked.into_iter().map(|(_, index)| index).collect()
     }
 }
 
@@ -56,8 +56,8 @@ impl Heap {
         let len = keys.len();
         if let Some(index) = &slot.index {
             let found = index.get(&normalize_key(key).summary().hash).copied();
-            let found =
-                found.filter(|&place| keys.get(place).is_some_and(|other| self.is_same(table, other, key)));
+            let found = found
+                .filter(|&position| keys.get(position).is_some_and(|other| self.is_same(table, other, key)));
             self.burn(2 + key.weight())?;
             return Ok(found);
         }
@@ -70,10 +70,10 @@ impl Heap {
         let compared = found.unwrap_or(len);
         if len > MAX_UNINDEXED_KEYS && slot.compared > MAX_COMPARISONS_PER_KEY * len {
             let mut index = BTreeMap::new();
-            for place in 0..len {
-                let key = self.key_at(table, place)?.unwrap_or_default();
+            for position in 0..len {
+                let key = self.key_at(table, position)?.unwrap_or_default();
                 self.burn(2 + key.weight())?;
-                index.insert(key.summary().hash, place);
+                index.insert(key.summary().hash, position);
             }
             self.slots[table].index = Some(index);
         }
@@ -83,7 +83,7 @@ impl Heap {
     }
 
     pub(super) fn lookup(&mut self, table: usize, key: &Value) -> Result<Option<Value>> {
-        self.find(table, key)?.map(|place| self.item(table, place)).transpose()
+        self.find(table, key)?.map(|index| self.item(table, index)).transpose()
     }
 
     /// A field of a plain object, or `undefined`.
@@ -97,16 +97,16 @@ impl Heap {
     }
 
     pub fn insert(&mut self, table: usize, key: Value, value: Value) -> Result<()> {
-        if let Some(place) = self.find(table, &key)? {
-            self.body_mut(table)?.items.set(place, value);
+        if let Some(position) = self.find(table, &key)? {
+            self.body_mut(table)?.items.set(position, value);
             return Ok(());
         }
         if key.as_text() == Some("__proto__") && self.body(table).kind == Kind::Object {
             return refuse("`__proto__` cannot be a key. Use a Map");
         }
-        let (key, place) = (normalize_key(&key), self.places(table));
+        let (key, position) = (normalize_key(&key), self.places(table));
         if let Some(index) = &mut self.slots[table].index {
-            index.insert(key.summary().hash, place);
+            index.insert(key.summary().hash, position);
         }
         let body = self.body_mut(table)?;
         body.keys.push(key);
@@ -118,10 +118,10 @@ impl Heap {
         self.insert(set, member.clone(), normalize_key(member))
     }
 
-    pub(super) fn remove(&mut self, table: usize, place: usize) -> Result<()> {
+    pub(super) fn remove(&mut self, table: usize, index: usize) -> Result<()> {
         let body = self.body_mut(table)?;
-        body.keys.set(place, Value::Hole);
-        body.items.set(place, Value::Hole);
+        body.keys.set(index, Value::Hole);
+        body.items.set(index, Value::Hole);
         self.slots[table].removed += 1;
         Ok(())
     }
@@ -131,7 +131,7 @@ impl Heap {
         let &Value::Live(table) = value else { return Ok(Vec::new()) };
         self.burn(self.places(table))?;
         let order = self.body(table).order();
-        let entry = |place| Ok((self.key_at(table, place)?.unwrap_or_default(), self.item(table, place)?));
+        let entry = |index| Ok((self.key_at(table, index)?.unwrap_or_default(), self.item(table, index)?));
         order.into_iter().map(entry).collect()
     }
 }

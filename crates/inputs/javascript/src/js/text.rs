@@ -101,11 +101,11 @@ impl Heap {
 
     pub(super) fn join(&mut self, array: usize, separator: &str, depth: u32) -> Result<EcoString> {
         let mut text = EcoString::new();
-        for place in 0..self.places(array) {
-            let item = self.item(array, place)?.or_undefined();
+        for index in 0..self.places(array) {
+            let item = self.item(array, index)?.or_undefined();
             let part = if item.is_nullish() { EcoString::new() } else { self.text_within(&item, depth)? };
             self.burn(1 + (part.len() + separator.len()) / 8)?;
-            text.push_str(if place > 0 { separator } else { "" });
+            text.push_str(if index > 0 { separator } else { "" });
             text.push_str(&part);
         }
         Ok(text)
@@ -164,21 +164,21 @@ impl Heap {
     ) {
         outer.push(body);
         out.push(if body.kind == Kind::Array { '[' } else { '{' });
-        let places = (0..body.items.len()).filter(|&place| !body.keys.get(place).is_some_and(Value::is_hole));
-        for (count, place) in places.enumerate() {
+        let places = (0..body.items.len()).filter(|&index| !body.keys.get(index).is_some_and(Value::is_hole));
+        for (count, index) in places.enumerate() {
             out.push_str(if count > 0 { ", " } else { "" });
             if out.len() >= limit || outer.len() > SHOWN_DEPTH {
-                let _ = write!(out, "… {} more", body.items.len() - place);
+                let _ = write!(out, "… {} more", body.items.len() - index);
                 break;
             }
-            if let Some(key) = body.keys.get(place).filter(|_| body.kind != Kind::Set) {
+            if let Some(key) = body.keys.get(index).filter(|_| body.kind != Kind::Set) {
                 match key.as_text() {
                     Some(name) => out.push_str(&shorten(private_name(key).unwrap_or(name), 40)),
                     None => self.write(out, (key, base), limit, outer),
                 }
                 out.push_str(": ");
             }
-            self.write(out, (body.items.get(place).unwrap_or(&Value::Undefined), base), limit, outer);
+            self.write(out, (body.items.get(index).unwrap_or(&Value::Undefined), base), limit, outer);
         }
         out.push(if body.kind == Kind::Array { ']' } else { '}' });
         outer.pop();

@@ -184,11 +184,11 @@ impl Program {
         warnings
     }
 
-    /// The argument at `place` of each call of a built-in function.
-    fn arguments(&self, function: &str, place: usize) -> impl Iterator<Item = ExprId> {
+    /// The argument at `index` of each call of a built-in function.
+    fn arguments(&self, function: &str, index: usize) -> impl Iterator<Item = ExprId> {
         self.own_expressions().filter_map(move |(_, kind)| match kind {
             ExprKind::Call { callee, arguments, .. } if self.is_builtin(*callee, function) => {
-                arguments.get(place).copied()
+                arguments.get(index).copied()
             }
             _ => None,
         })

@@ -612,9 +612,9 @@ fn slow_mutated_classes_are_refused_or_print_what_node_prints() {
     let mut below = |bound: usize| dice.roll(bound as u64) as usize;
     let mutants = (0..seeds(1_000)).map(|_| {
         let mut mutant = pieces.clone();
-        let place = below(pieces.len());
+        let index = below(pieces.len());
         let piece = [strays[below(strays.len())], pieces[below(pieces.len())]][below(2)];
-        mutant.splice(place..place + below(2), [piece]);
+        mutant.splice(index..index + below(2), [piece]);
         mutant.concat()
     });
     let started =

@@ -154,12 +154,12 @@ fn sweep_mutated_programs_run_or_are_refused() {
     for _ in sample(0..seeds(3_000)) {
         let mut pieces = programs[below(programs.len())].clone();
         for _ in 0..=below(2) {
-            let (place, other) = (below(pieces.len()), pieces[below(pieces.len())]);
+            let (index, other) = (below(pieces.len()), pieces[below(pieces.len())]);
             match below(4) {
-                0 => drop(pieces.remove(place)),
-                1 => pieces.insert(place, other),
-                2 => pieces[place] = other,
-                _ => pieces[place] = strays[below(strays.len())],
+                0 => drop(pieces.remove(index)),
+                1 => pieces.insert(index, other),
+                2 => pieces[index] = other,
+                _ => pieces[index] = strays[below(strays.len())],
             }
         }
         let source = pieces.concat();

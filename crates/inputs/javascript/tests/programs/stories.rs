@@ -12,9 +12,9 @@ pub(crate) fn calling(source: &str, calls: &[&str]) -> Scenario {
     let mut scenario = scenario(source);
     scenario.workload.ops.clear();
     scenario.network.latency = Latency::Constant(Ns::ms(10));
-    for (place, op) in (0..).zip(calls) {
+    for (index, op) in (0..).zip(calls) {
         scenario.push(
-            Ns::ms(100 + 200 * place),
+            Ns::ms(100 + 200 * index),
             action(json!({ "do": "op", "client": "c1", "op": op, "node": "A" })),
         );
     }

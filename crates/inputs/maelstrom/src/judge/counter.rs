@@ -22,8 +22,8 @@ pub(super) fn check(record: &Record, calls: &Calls) -> Findings {
     let unsure = operations.iter().filter(|add| add.f == "add" && add.outcome == OpStatus::Unknown);
     let unsure: Vec<i64> = unsure.filter_map(|add| add.asked.as_i64()).collect();
     let acceptable = unsure.iter().fold(vec![(sure, sure)], |ranges, &delta| with_optional(ranges, delta));
-    let reads = calls.succeeded("read").map(|(place, _)| place);
-    let final_reads: Vec<usize> = reads.filter(|&place| calls.entries(record, place)[0].is_final).collect();
+    let reads = calls.succeeded("read").map(|(index, _)| index);
+    let final_reads: Vec<usize> = reads.filter(|&index| calls.entries(record, index)[0].is_final).collect();
     let sum = |read: usize| &operations[read].told;
     let is_right = |sum: i64| acceptable.iter().any(|&(from, to)| (from..=to).contains(&sum));
     let wrong_reads: Vec<usize> =

@@ -71,20 +71,20 @@ impl Calls {
         (self.history.operations, self.completions) = kept.unzip();
     }
 
-    /// Returns the invocation and the completion of the operation at index `place`.
-    pub fn entries<'r>(&self, record: &'r Record, place: usize) -> [&'r Entry; 2] {
-        [self.history.operations[place].began as usize, self.completions[place]].map(|at| &record.history[at])
+    /// Returns the invocation and the completion of the operation at index `index`.
+    pub fn entries<'r>(&self, record: &'r Record, index: usize) -> [&'r Entry; 2] {
+        [self.history.operations[index].began as usize, self.completions[index]].map(|at| &record.history[at])
     }
 
-    pub fn node(&self, record: &Record, place: usize) -> Option<PartyId> {
-        match record.parties.get(self.entries(record, place)[0].client? as usize)?.role {
+    pub fn node(&self, record: &Record, index: usize) -> Option<PartyId> {
+        match record.parties.get(self.entries(record, index)[0].client? as usize)?.role {
             Role::Client { node } => Some(node),
             _ => None,
         }
     }
 
-    pub fn node_name<'r>(&self, record: &'r Record, place: usize) -> &'r str {
-        self.node(record, place).map_or("a node", |node| record.name(node))
+    pub fn node_name<'r>(&self, record: &'r Record, index: usize) -> &'r str {
+        self.node(record, index).map_or("a node", |node| record.name(node))
     }
 
     /// Returns the successful operations named `f`, with their indices.

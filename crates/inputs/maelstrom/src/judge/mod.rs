@@ -154,7 +154,7 @@ fn check_kafka(calls: &Calls, is_finished: bool) -> Findings {
 
 /// Builds evidence from indices into `History::operations`.
 fn evidence(anomaly: &'static str, operations: &[usize], text: String) -> Evidence {
-    let mut operations: Vec<u32> = operations.iter().map(|&place| place as u32).collect();
+    let mut operations: Vec<u32> = operations.iter().map(|&index| index as u32).collect();
     operations.sort_unstable();
     operations.dedup();
     Evidence { anomaly: Some(anomaly), text, operations, cycle: Vec::new() }

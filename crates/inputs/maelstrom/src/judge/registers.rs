@@ -98,25 +98,25 @@ impl<'h> Facts<'h> {
     fn of(history: &'h History) -> Facts<'h> {
         let (writers, hidden, readers, overwriters) = Default::default();
         let mut facts = Facts { history, writers, hidden, readers, overwriters, internal: None };
-        history.operations.iter().enumerate().for_each(|(place, operation)| facts.add(place, operation));
+        history.operations.iter().enumerate().for_each(|(index, operation)| facts.add(index, operation));
         facts
     }
 
-    fn add(&mut self, place: usize, operation: &Operation) {
+    fn add(&mut self, index: usize, operation: &Operation) {
         let is_ok = operation.outcome == OpStatus::Ok;
         let (mut state, mut written, mut first_reads) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
         for (is_write, version @ (key, value)) in steps(operation) {
             let before = state.insert(key, value);
             if is_write && operation.outcome == OpStatus::Fail {
-                self.hidden.insert(version, (place, "G1a"));
+                self.hidden.insert(version, (index, "G1a"));
             } else if is_write {
                 let overwritten = written.insert(key, value).filter(|_| is_ok);
-                self.hidden.extend(overwritten.map(|value| ((key, value), (place, "G1b"))));
+                self.hidden.extend(overwritten.map(|value| ((key, value), (index, "G1b"))));
             } else if let Some(before) = before.filter(|&before| is_ok && before != value) {
                 let (name, read, before) =
-                    (self.name(place), format_version(version), format_version((key, before)));
+                    (self.name(index), format_version(version), format_version((key, before)));
                 let text = || format!("{name} read {read}, though its own last step left {before}.");
-                self.internal.get_or_insert_with(|| evidence("internal", &[place], text()));
+                self.internal.get_or_insert_with(|| evidence("internal", &[index], text()));
             } else if before.is_none() {
                 first_reads.push(version);
             }
@@ -125,16 +125,16 @@ impl<'h> Facts<'h> {
             return;
         }
         for version in first_reads {
-            self.readers.entry(version).or_default().push(place);
+            self.readers.entry(version).or_default().push(index);
             if written.contains_key(&version.0) {
-                self.overwriters.entry(version).or_default().push(place);
+                self.overwriters.entry(version).or_default().push(index);
             }
         }
-        self.writers.extend(written.into_iter().map(|version| (version, place)));
+        self.writers.extend(written.into_iter().map(|version| (version, index)));
     }
 
-    fn name(&self, place: usize) -> String {
-        format!("T{}", self.history.operations[place].index)
+    fn name(&self, index: usize) -> String {
+        format!("T{}", self.history.operations[index].index)
     }
 
     fn dirty_read(&self) -> Option<Evidence> {

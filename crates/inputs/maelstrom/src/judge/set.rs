@@ -106,8 +106,8 @@ pub(super) fn check(record: &Record, calls: &Calls, is_finished: bool) -> Findin
 
 /// Reports the first final read that did not succeed, which leaves its node's state unchecked.
 pub(super) fn unread(record: &Record, calls: &Calls) -> Option<Evidence> {
-    let is_unread = |&place: &usize| {
-        let [call, end] = calls.entries(record, place);
+    let is_unread = |&index: &usize| {
+        let [call, end] = calls.entries(record, index);
         call.is_final
             && end.outcome != Some(OpStatus::Ok)
             && end.error != Some(crate::record::Error::Interrupted)
@@ -128,28 +128,28 @@ fn trace_elements(record: &Record, calls: &Calls) -> (Vec<Trail>, Vec<Evidence>)
     let mut trails: Vec<Trail> = operations.iter().enumerate().filter_map(trail).collect();
     let places: BTreeMap<i64, usize> = trails.iter().map(|trail| trail.value).zip(0..).collect();
     let (mut invented, mut repeated) = (None, None);
-    for (place, read) in calls.succeeded("read") {
+    for (index, read) in calls.succeeded("read") {
         let ended = read.ended.unwrap_or(u32::MAX);
         // Like Jepsen, consider only the elements whose add was invoked before this read ended.
         let begun = trails.partition_point(|trail| operations[trail.add].began < ended);
         for element in elements(read) {
             match element.as_i64().and_then(|value| places.get(&value)).filter(|&&at| at < begun) {
-                None => _ = invented.get_or_insert((place, element)),
-                Some(&at) if trails[at].last_present == Some(place) => {
-                    _ = repeated.get_or_insert((place, element))
+                None => _ = invented.get_or_insert((index, element)),
+                Some(&at) if trails[at].last_present == Some(index) => {
+                    _ = repeated.get_or_insert((index, element))
                 }
                 Some(&at) => {
                     let trail = &mut trails[at];
-                    trail.last_present = Some(place);
-                    trail.known = Some(trail.known.map_or((ended, place), |known| known.min((ended, place))));
+                    trail.last_present = Some(index);
+                    trail.known = Some(trail.known.map_or((ended, index), |known| known.min((ended, index))));
                 }
             }
         }
-        let is_final = calls.entries(record, place)[0].is_final;
-        for trail in trails[..begun].iter_mut().filter(|trail| trail.last_present != Some(place)) {
-            trail.last_absent = Some(place);
+        let is_final = calls.entries(record, index)[0].is_final;
+        for trail in trails[..begun].iter_mut().filter(|trail| trail.last_present != Some(index)) {
+            trail.last_absent = Some(index);
             if is_final && trail.known.is_some_and(|(known, _)| known < read.began) {
-                trail.missed_by.get_or_insert(place);
+                trail.missed_by.get_or_insert(index);
             }
         }
     }

@@ -45,9 +45,9 @@ pub struct Stats {
 impl Stats {
     pub(super) fn of(record: &Record, calls: &Calls) -> Stats {
         let mut stats = Stats::default();
-        for (place, operation) in calls.history.operations.iter().enumerate() {
+        for (index, operation) in calls.history.operations.iter().enumerate() {
             stats.all.add(operation.outcome);
-            stats.by_f.entry(calls.entries(record, place)[0].f).or_default().add(operation.outcome);
+            stats.by_f.entry(calls.entries(record, index)[0].f).or_default().add(operation.outcome);
         }
         stats
     }

@@ -36,8 +36,8 @@ pub(super) fn rate(record: &Record, calls: &Calls) -> String {
         for [_, end] in operations {
             counts[(end.time.saturating_sub(began) / interval).min(count - 1) as usize] += 1.0;
         }
-        let middle = |place: u64| seconds(began + place * interval + interval / 2);
-        counts.into_iter().zip(0..).map(|(count, place)| (middle(place), count / seconds(interval))).collect()
+        let middle = |index: u64| seconds(began + index * interval + interval / 2);
+        counts.into_iter().zip(0..).map(|(count, index)| (middle(index), count / seconds(interval))).collect()
     });
     chart(record, "completed operations", Axis::linear("rate", "operations a second"), series)
 }
@@ -50,7 +50,7 @@ fn series(
     points: impl Fn(&[[&Entry; 2]]) -> Vec<(f64, f64)>,
 ) -> Vec<Series> {
     let mut groups: BTreeMap<_, Vec<[&Entry; 2]>> = BTreeMap::new();
-    for (place, operation) in calls.history.operations.iter().enumerate() {
+    for (index, operation) in calls.history.operations.iter().enumerate() {
         let outcome = match operation.outcome {
             OpStatus::Ok => "ok",
             OpStatus::Fail => "fail",
@@ -59,7 +59,7 @@ fn series(
         groups
             .entry((outcome != "ok", operation.f.as_str(), outcome))
             .or_default()
-            .push(calls.entries(record, place));
+            .push(calls.entries(record, index));
     }
     let series = groups.iter().enumerate().map(|(hue, (&(has_failed, f, outcome), operations))| Series {
         name: format!("{f} {outcome}"),

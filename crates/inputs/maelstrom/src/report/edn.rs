@@ -64,21 +64,21 @@ impl Display for Edn<'_> {
             Value::String(value) => text(to, value, self.style == Style::Keyword),
             Value::Array(values) => {
                 to.write_str("[")?;
-                for (place, value) in values.iter().enumerate() {
+                for (index, value) in values.iter().enumerate() {
                     let style = match self.style {
                         Style::Steps => Style::Tagged,
-                        Style::Tagged if place == 0 => Style::Keyword,
+                        Style::Tagged if index == 0 => Style::Keyword,
                         _ => Style::Plain,
                     };
-                    to.write_str(if place > 0 { " " } else { "" })?;
+                    to.write_str(if index > 0 { " " } else { "" })?;
                     Edn { value, style }.fmt(to)?;
                 }
                 to.write_str("]")
             }
             Value::Object(fields) => {
                 to.write_str("{")?;
-                for (place, (key, value)) in fields.iter().enumerate() {
-                    to.write_str(if place > 0 { ", " } else { "" })?;
+                for (index, (key, value)) in fields.iter().enumerate() {
+                    to.write_str(if index > 0 { ", " } else { "" })?;
                     text(to, key, self.style == Style::Body)?;
                     write!(to, " {}", Edn::plain(value))?;
                 }

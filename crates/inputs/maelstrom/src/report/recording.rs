@@ -123,7 +123,7 @@ pub(super) fn draw(
             TimelineEvent::Sent(id) => builder.send(id),
             TimelineEvent::Delivered(id) => builder.deliver(id, at),
             TimelineEvent::Other(event, operation) => {
-                builder.endings.extend(operation.map(|place| (place, builder.events.len())));
+                builder.endings.extend(operation.map(|index| (index, builder.events.len())));
                 builder.events.push(event);
             }
         }
@@ -192,18 +192,18 @@ impl<'a> Builder<'a> {
             add(Event { failed: true, is_in_story: true, note: Some(story.sentence.clone()), ..event }, None);
         }
         let is_drawn = |id: Option<MessageId>| id.is_some_and(|id| self.bodies.contains_key(&id));
-        for place in 0..calls.history.operations.len() {
-            let [call, end] = calls.entries(record, place);
-            let is_told = story.is_some_and(|story| story.operations.contains(&place));
+        for index in 0..calls.history.operations.len() {
+            let [call, end] = calls.entries(record, index);
+            let is_told = story.is_some_and(|story| story.operations.contains(&index));
             if is_told && !is_drawn(end.message) || is_drawn(call.message) && end.message.is_none() {
                 let words = format!(
                     "{}: {}",
-                    story::request(record, calls, place),
-                    story::result(record, calls, place)
+                    story::request(record, calls, index),
+                    story::result(record, calls, index)
                 );
                 let event =
                     Event::new(Lane::Worker(record.worker(call.process.unwrap_or(0))), end.time, words);
-                add(Event { failed: end.error.is_some(), ..event }, Some(place));
+                add(Event { failed: end.error.is_some(), ..event }, Some(index));
             }
         }
         let mut times: Vec<Nanos> = all.iter().map(|&(at, _)| at).collect();
@@ -309,16 +309,16 @@ impl<'a> Builder<'a> {
     /// Marks the story's events and attaches its sentences as notes. Returns the event to focus on.
     fn mark(&mut self, calls: &Calls, story: &Diagnosis) -> Option<usize> {
         let of_messages = story.messages.iter().flat_map(|id| [self.sendings.get(id), self.receipts.get(id)]);
-        let of_operations = story.operations.iter().map(|place| self.endings.get(place));
+        let of_operations = story.operations.iter().map(|index| self.endings.get(index));
         for &event in of_messages.chain(of_operations).flatten() {
             self.events[event].is_in_story = true;
         }
         let last_event = |id: MessageId| self.receipts.get(&id).or(self.sendings.get(&id)).copied();
-        let end = |&place: &usize| {
+        let end = |&index: &usize| {
             self.endings
-                .get(&place)
+                .get(&index)
                 .copied()
-                .or_else(|| last_event(calls.entries(self.record, place)[1].message?))
+                .or_else(|| last_event(calls.entries(self.record, index)[1].message?))
         };
         let last = story.operations.iter().filter_map(end).max().map(|event| (event, &story.sentence));
         let culprit = story.culprit.as_ref().and_then(|(id, sentence)| Some((last_event(*id)?, sentence)));
@@ -341,7 +341,7 @@ impl<'a> Builder<'a> {
             Lane::Setup => "setup".to_owned(),
             Lane::Server(party) => self.record.name(party).to_owned(),
             Lane::Worker(number) => {
-                let processes = told.iter().filter_map(|&place| calls.entries(self.record, place)[0].process);
+                let processes = told.iter().filter_map(|&index| calls.entries(self.record, index)[0].process);
                 let own: BTreeSet<u64> = processes.filter(|&it| self.record.worker(it) == number).collect();
                 let own: Vec<String> = own.iter().map(u64::to_string).collect();
                 format!("client {}", if own.is_empty() { number.to_string() } else { own.join(", ") })

@@ -142,12 +142,12 @@ fn set(SetFigures { stable, lost, never_read }: &SetFigures) -> Fields {
 }
 
 fn counter(record: &Record, calls: &Calls, figures: &CounterFigures) -> Fields {
-    let read = |&place: &usize| &calls.history.operations[place];
+    let read = |&index: &usize| &calls.history.operations[index];
     let errors =
-        figures.wrong_reads.iter().filter_map(|place| Some(operation(record, read(place).ended? as usize)));
+        figures.wrong_reads.iter().filter_map(|index| Some(operation(record, read(index).ended? as usize)));
     fields![
         "errors": seq(errors),
-        "final-reads": list(figures.final_reads.iter().map(|place| Edn::plain(&read(place).told))),
+        "final-reads": list(figures.final_reads.iter().map(|index| Edn::plain(&read(index).told))),
         "acceptable": list(figures.acceptable.iter().map(|(from, to)| format!("[{from} {to}]"))),
     ]
 }
@@ -171,7 +171,7 @@ fn ids(calls: &Calls) -> Fields {
 fn lightcone_section(record: &Record, judgement: &Judgement) -> String {
     let finding = |it: &Evidence| {
         let indices =
-            it.operations.iter().map(|&place| judgement.calls.history.operations[place as usize].index);
+            it.operations.iter().map(|&index| judgement.calls.history.operations[index as usize].index);
         let anomaly = it.anomaly.map_or("nil".to_owned(), |name| format!(":{name}"));
         map(fields!["anomaly": anomaly, "text": quoted(&it.text), "indices": list(indices)])
     };

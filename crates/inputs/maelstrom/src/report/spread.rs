@@ -23,7 +23,7 @@ pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Diagnosis) -> 
     let (origin, reader) = (calls.node(record, add)?, calls.node(record, read)?);
     let (began, asked) = (calls.entries(record, add)[0].time, calls.entries(record, read)[0].time);
     let last_reads: BTreeMap<PartyId, usize> =
-        calls.succeeded("read").filter_map(|(place, _)| Some((calls.node(record, place)?, place))).collect();
+        calls.succeeded("read").filter_map(|(index, _)| Some((calls.node(record, index)?, index))).collect();
     let has_it = |node: &PartyId| {
         let elements = calls.history.operations[last_reads[node]].told.as_array();
         elements.is_some_and(|elements| elements.contains(&value.into()))

@@ -73,10 +73,10 @@ pub(super) fn explain(
 fn stale_replies_during<'a>(
     record: &Record,
     calls: &Calls,
-    place: usize,
+    index: usize,
     replies: &'a [Reply],
 ) -> Vec<(&'a Reply, &'a Stale)> {
-    let ([call, end], node) = (calls.entries(record, place), calls.node(record, place));
+    let ([call, end], node) = (calls.entries(record, index), calls.node(record, index));
     let span = if call.is_final { 0..=end.time } else { call.time..=end.time };
     let own = replies
         .iter()

@@ -79,8 +79,8 @@ impl Diagnosis {
     /// Adds a busy machine as a possible cause of a timeout. Does so only if the runner's lag was high, and its worst
     /// delay was at least a tenth of the time that the timed-out operation took.
     fn add_lag(&mut self, record: &Record, calls: &Calls) {
-        let is_doubtful = |&place: &usize| {
-            let [call, end] = calls.entries(record, place);
+        let is_doubtful = |&index: &usize| {
+            let [call, end] = calls.entries(record, index);
             end.error == Some(Error::Timeout) && record.lag.max >= end.time.saturating_sub(call.time) / 10
         };
         if record.lag.is_high() && self.operations.iter().any(is_doubtful) {
@@ -106,8 +106,8 @@ impl Diagnosis {
     /// Adds the messages that each operation's node exchanged during the operation, and the overlapping faults.
     fn add_context(&mut self, record: &Record, calls: &Calls) {
         let all = &record.journal.messages;
-        for &place in &self.operations {
-            let ([call, end], Some(node)) = (calls.entries(record, place), calls.node(record, place)) else {
+        for &index in &self.operations {
+            let ([call, end], Some(node)) = (calls.entries(record, index), calls.node(record, index)) else {
                 continue;
             };
             let first = all.partition_point(|message| message.sent < call.time);
@@ -141,7 +141,7 @@ pub(super) fn sentence(evidence: &Evidence) -> String {
 fn operations(evidence: &Evidence) -> Vec<usize> {
     let ends = evidence.cycle.iter().flat_map(|edge| [edge.from, edge.to]);
     let mut all: Vec<usize> =
-        evidence.operations.iter().copied().chain(ends).map(|place| place as usize).collect();
+        evidence.operations.iter().copied().chain(ends).map(|index| index as usize).collect();
     all.sort_unstable();
     all.dedup();
     all.split_off(all.len().saturating_sub(MAX_OPERATIONS))
@@ -149,12 +149,12 @@ fn operations(evidence: &Evidence) -> Vec<usize> {
 
 /// A line for each operation of the evidence, and for each step of its cycle.
 pub(super) fn proof(record: &Record, calls: &Calls, evidence: &Evidence) -> Vec<String> {
-    let line = |place: usize| {
-        let (operation, [call, end]) = (&calls.history.operations[place], calls.entries(record, place));
+    let line = |index: usize| {
+        let (operation, [call, end]) = (&calls.history.operations[index], calls.entries(record, index));
         let name = if call.f == "txn" { format!("T{} of ", operation.index) } else { String::new() };
-        let (client, node) = (calls.history.client(operation), calls.node_name(record, place));
+        let (client, node) = (calls.history.client(operation), calls.node_name(record, index));
         let (from, to) = (moment(call.time), moment(end.time));
-        let (request, result) = (request(record, calls, place), result(record, calls, place));
+        let (request, result) = (request(record, calls, index), result(record, calls, index));
         format!("{from} to {to}  {name}{client} at {node}: {request} → {result}")
     };
     let omitted = evidence.operations.len().saturating_sub(MAX_OPERATIONS);
@@ -164,8 +164,8 @@ pub(super) fn proof(record: &Record, calls: &Calls, evidence: &Evidence) -> Vec<
 }
 
 /// Formats a request, such as `final read` or `cas key 3 [1,2]`.
-pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
-    let (operation, [call, _]) = (&calls.history.operations[place], calls.entries(record, place));
+pub(super) fn request(record: &Record, calls: &Calls, index: usize) -> String {
+    let (operation, [call, _]) = (&calls.history.operations[index], calls.entries(record, index));
     let argument = match call.f {
         "poll" => None,
         // Omit the steps of a successful transaction, because its result lists them.
@@ -179,8 +179,8 @@ pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
 }
 
 /// Formats a result, such as `ok`, `[1,2]` or `timeout`.
-pub(super) fn result(record: &Record, calls: &Calls, place: usize) -> String {
-    let (operation, [call, end]) = (&calls.history.operations[place], calls.entries(record, place));
+pub(super) fn result(record: &Record, calls: &Calls, index: usize) -> String {
+    let (operation, [call, end]) = (&calls.history.operations[index], calls.entries(record, index));
     let shown = |value: &Value| excerpt(&value.to_string());
     match (&end.error, call.f) {
         (Some(Error::Timeout), _) => "timeout".to_owned(),

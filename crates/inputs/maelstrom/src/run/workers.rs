@@ -126,8 +126,8 @@ impl Workers {
 
     /// Invokes the due final operations and returns the next due time.
     pub fn generate_final(&mut self, network: &mut Network, now: Nanos, began: Nanos) -> Option<Nanos> {
-        for place in 0..self.workers.len() {
-            let index = self.final_order[place];
+        for position in 0..self.workers.len() {
+            let index = self.final_order[position];
             while let worker @ Worker { operation: None, final_due: Some(_), .. } = &mut self.workers[index]
                 && worker.final_due <= Some(now)
             {

@@ -183,9 +183,9 @@ fn registers_have_each_anomaly_from_the_weakest_model_that_forbids_it() {
         ("G-single-realtime", 5, &["w 1 1", "w 2 1", "r 1 null"]),
     ];
     for (anomaly, weakest, texts) in cases {
-        for (place, model) in models.into_iter().enumerate() {
+        for (index, model) in models.into_iter().enumerate() {
             let verdict = transactions(Workload::TxnRwRegister, model, texts, weakest < 5);
-            match place.cmp(&weakest) {
+            match index.cmp(&weakest) {
                 std::cmp::Ordering::Less => {
                     assert!(verdict.starts_with("0 /"), "{anomaly}, {model}: {verdict}")
                 }

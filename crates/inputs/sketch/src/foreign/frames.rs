@@ -19,7 +19,7 @@ pub(super) struct OpenFrame {
     from: Time,
     /// The index at which the frame will be inserted into the sketch's annotations, so that it precedes the frames
     /// inside it.
-    place: usize,
+    index: usize,
 }
 
 pub(super) fn is_frame(word: &str) -> bool {
@@ -38,7 +38,7 @@ impl Sequence {
             kind: if word.starts_with("par") { "par" } else { word }.to_owned(),
             label,
             from: self.frame_edge,
-            place: self.sketch.annotations.len(),
+            index: self.sketch.annotations.len(),
         }));
     }
 
@@ -63,12 +63,12 @@ impl Sequence {
     }
 
     fn end_innermost(&mut self) {
-        let Some(OpenFrame { line, kind, label, from, place }) = self.blocks.pop().flatten() else { return };
+        let Some(OpenFrame { line, kind, label, from, index }) = self.blocks.pop().flatten() else { return };
         let (name, to) = (excerpt(&format!("{kind} {label}")), self.sketch.end());
         self.frame_edge = to.next();
         let added = match from <= to {
             true => {
-                self.sketch.annotate(place, Annotation::Frame { kind, from: from.ns(), to: to.ns(), label })
+                self.sketch.annotate(index, Annotation::Frame { kind, from: from.ns(), to: to.ns(), label })
             }
             false => Err("it has no messages or notes".to_owned()),
         };

@@ -217,8 +217,8 @@ impl Sequence {
             1 => format!("skipped `{first}` and 1 more line of styling"),
             more => format!("skipped `{first}` and {more} more lines of styling"),
         };
-        let place = self.sketch.warnings.partition_point(|warning| warning.line < line);
-        self.sketch.warnings.insert(place, Remark { line, text });
+        let index = self.sketch.warnings.partition_point(|warning| warning.line < line);
+        self.sketch.warnings.insert(index, Remark { line, text });
     }
 
     fn warn_of_missing_end(&mut self, end: &str) {

@@ -35,8 +35,8 @@ pub(super) fn words(request: &str, has_result: bool) -> Vec<&str> {
     }
 
     let has_key = count.is_some() || words.len() > 2;
-    for (place, word) in words.iter_mut().enumerate().skip(1) {
-        *word = if place == 1 && has_key { key(word) } else { value(word) };
+    for (index, word) in words.iter_mut().enumerate().skip(1) {
+        *word = if index == 1 && has_key { key(word) } else { value(word) };
     }
     words
 }

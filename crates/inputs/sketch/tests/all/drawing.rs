@@ -63,8 +63,8 @@ fn sweep_any_strokes_and_any_damage_give_an_error_or_a_sketch_that_runs_and_read
     for round in sample(0..600) {
         let mut text: Vec<char> = [typed, MERMAID, PLANTUML][round % 3].chars().collect();
         for _ in 0..round % 4 {
-            let place = random.random_range(0..text.len());
-            text[place] =
+            let index = random.random_range(0..text.len());
+            text[index] =
                 ['"', '@', '-', '>', ':', '\n', ' ', '.', 'é', '[', '#', ';'][random.random_range(0..12)];
         }
         let mut text: String = text.into_iter().collect();

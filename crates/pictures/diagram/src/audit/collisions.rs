@@ -50,7 +50,7 @@ pub(super) fn collisions(
     let marks = marks(layers, &[&DOTS[..], &MARKS, &BOXES].concat());
 
     let mut findings = Vec::new();
-    for (place, text) in written.iter().enumerate() {
+    for (index, text) in written.iter().enumerate() {
         let mut find = |kind, other: &str| {
             findings.push(Finding {
                 other: other.to_owned(),
@@ -81,7 +81,7 @@ pub(super) fn collisions(
         if !letters.iter().all(|line| bounds.holds(line)) {
             find(Kind::Cut, "");
         }
-        for other in &written[..place] {
+        for other in &written[..index] {
             if other.lines.iter().any(|other| letters.iter().any(|line| line.overlaps(other))) {
                 find(Kind::OverText, &other.content);
             }

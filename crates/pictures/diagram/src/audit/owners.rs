@@ -144,7 +144,7 @@ impl<'a> Body<'a> {
             }
             _ if self.layout.told.is_some() && begins_after(session.trace(), text, frame.now) => false,
             (_, Owner::Arrows(places)) if !is_complete => {
-                places.iter().all(|&place| self.layout.event_layout.arrows[place as usize].over <= now)
+                places.iter().all(|&index| self.layout.event_layout.arrows[index as usize].over <= now)
             }
             _ => text.from <= now,
         }
@@ -153,7 +153,7 @@ impl<'a> Body<'a> {
     /// Whether a shape is a part of the text, or of its mark.
     fn is_of(&self, text: &Text, shape: &Shape) -> bool {
         let Owner::Arrows(places) = &text.owner else { return shape.target == text.target };
-        let mut ids = places.iter().map(|&place| self.layout.event_layout.arrows[place as usize].id);
+        let mut ids = places.iter().map(|&index| self.layout.event_layout.arrows[index as usize].id);
         match shape.target {
             Some(Target::Message(id) | Target::Head(id)) => ids.any(|own| own == id),
             // The dotted part of an arrow in flight has no target, so recognize it by its key: the message's id and a

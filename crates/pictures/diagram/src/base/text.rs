@@ -156,9 +156,9 @@ pub(crate) fn wrap(text: &str, size: f64, room: f64) -> Vec<String> {
 /// punctuation.
 fn break_in(word: &str, room: f64) -> usize {
     let mut used = 0.0;
-    let beyond = word.char_indices().find(|&(place, c)| {
+    let beyond = word.char_indices().find(|&(index, c)| {
         used += f64::from(char_width(c)) / 1000.0;
-        place > 0 && used > room
+        index > 0 && used > room
     });
     let Some((end, _)) = beyond else { return word.len() };
     let sign = word[..end].rfind(['/', '_', '.', ',', '(', '-', '=', '&', '?', ':']);
@@ -227,8 +227,8 @@ pub fn brief(time: Ns) -> String {
 pub(crate) fn grouped(number: usize) -> String {
     let digits = number.to_string();
     let mut out = String::with_capacity(digits.len() + digits.len() / 3);
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             out.push('\u{202f}');
         }
         out.push(digit);

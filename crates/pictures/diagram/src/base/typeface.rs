@@ -54,8 +54,8 @@ pub fn embedded(mut svg: String) -> String {
     };
     let rules: Vec<String> =
         FACES.iter().filter(|face| face.range == BASIC_UNICODE_RANGE || !is_basic).map(rule).collect();
-    if let Some(place) = svg.find(AFTER) {
-        svg.insert_str(place + AFTER.len(), &format!("<style id=\"typeface\">{}</style>\n", rules.join(" ")));
+    if let Some(index) = svg.find(AFTER) {
+        svg.insert_str(index + AFTER.len(), &format!("<style id=\"typeface\">{}</style>\n", rules.join(" ")));
     }
     svg
 }

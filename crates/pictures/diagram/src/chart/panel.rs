@@ -98,7 +98,7 @@ fn stroke(drawn: &mut PlotLayout, line: &Line, way: &str) {
 
 pub(super) struct Frame<'a> {
     pub panel: &'a Panel,
-    pub place: usize,
+    pub index: usize,
     pub axis: &'a FittedAxis,
     pub top: f64,
     pub bottom: f64,
@@ -129,14 +129,14 @@ impl Frame<'_> {
         self.bottom - share.clamp(0.0, 1.0) * (self.bottom - self.top)
     }
 
-    /// Draws the line at index `place`, and returns the y for its label.
-    fn line(&self, drawn: &mut PlotLayout, place: usize) -> f64 {
-        let line = &self.panel.lines[place];
+    /// Draws the line at index `index`, and returns the y for its label.
+    fn line(&self, drawn: &mut PlotLayout, index: usize) -> f64 {
+        let line = &self.panel.lines[index];
         let (mut way, mut band, mut dots, mut nevers) = <(String, String, String, String)>::default();
         let mut spots = Vec::new();
         for (point, of) in line.points.iter().enumerate() {
             if let (Some(x), Some(y)) = (drawn.x_px(of.x), of.y) {
-                spots.push(PlacedPoint { x, y: self.up(y), panel: self.place, line: place, point });
+                spots.push(PlacedPoint { x, y: self.up(y), panel: self.index, line: index, point });
             }
         }
         let is_finite = |spot: &PlacedPoint| line.points[spot.point].y.is_some_and(f64::is_finite);

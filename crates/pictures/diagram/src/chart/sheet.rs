@@ -75,15 +75,15 @@ fn laid_out(plot: &Plot, size: Size) -> PlotLayout {
     drawn.area.0 = EDGE + numbers.fold(text_px, f64::max) + 6.0;
     drawn.area.2 = wide - EDGE - labels.iter().map(Labels::width).fold(text_px, f64::max);
 
-    for (place, (axis, labels)) in axes.iter().zip(&labels).enumerate() {
-        y = panel::head(&mut drawn, &plot.panels[place], labels, y + leading * 0.4);
-        if place == 0 {
+    for (index, (axis, labels)) in axes.iter().zip(&labels).enumerate() {
+        y = panel::head(&mut drawn, &plot.panels[index], labels, y + leading * 0.4);
+        if index == 0 {
             y = name_marks(&mut drawn, plot, y);
         }
         y += leading * 0.6;
-        drawn.area.1 = if place == 0 { y } else { drawn.area.1 };
+        drawn.area.1 = if index == 0 { y } else { drawn.area.1 };
         shade_marks(&mut drawn, plot, (y, y + high));
-        panel::Frame { panel: &plot.panels[place], place, axis, top: y, bottom: y + high }
+        panel::Frame { panel: &plot.panels[index], index, axis, top: y, bottom: y + high }
             .draw(&mut drawn, labels);
         y += high;
         drawn.area.3 = y;

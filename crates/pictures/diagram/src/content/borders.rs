@@ -56,7 +56,7 @@ pub(crate) fn end_of_move(trace: &Trace, after: Key) -> Key {
     let ends = trace.move_columns().map(|moves| moves[0].just_before());
     let is_silent = |end| events_between(trace, Key::START, end).iter().all(|&id| trace.sends(id).is_empty());
     ends.enumerate()
-        .find(|&(place, end)| end > after && (place > 0 || !is_silent(end)))
+        .find(|&(index, end)| end > after && (index > 0 || !is_silent(end)))
         .map_or(NEVER, |(_, end)| end)
 }
 

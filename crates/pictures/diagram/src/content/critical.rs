@@ -131,9 +131,9 @@ pub fn slowest(session: &dyn Session) -> Option<EventId> {
 /// The call in progress at a client's event.
 fn call_at(session: &dyn Session, event: EventId) -> Option<OpRecord> {
     let calls = &session.trace().lane(event.node)?.ops;
-    let place = calls.partition_point(|call| call.invoked <= event.index).checked_sub(1)?;
+    let index = calls.partition_point(|call| call.invoked <= event.index).checked_sub(1)?;
     let is_open = |call: &&OpRecord| call.returned.is_none_or(|returned| event.index <= returned);
-    calls.get(place).filter(is_open).copied()
+    calls.get(index).filter(is_open).copied()
 }
 
 /// A span that is being walked backwards from its end.

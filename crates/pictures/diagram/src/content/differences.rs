@@ -181,12 +181,12 @@ impl Differences {
     pub fn twin(&self, run: usize, id: EventId) -> Option<EventId> {
         let line = self.lines.iter().find(|line| line.nodes[run] == Some(id.node))?;
         let node = line.nodes[1 - run]?;
-        let place = id.index.checked_sub(1)?;
-        let next = line.own.partition_point(|own| own[run].start <= place);
+        let position = id.index.checked_sub(1)?;
+        let next = line.own.partition_point(|own| own[run].start <= position);
         let Some(before) = next.checked_sub(1).map(|before| &line.own[before]) else {
             return Some(EventId { node, index: id.index });
         };
-        let after = place.checked_sub(before[run].end)?;
+        let after = position.checked_sub(before[run].end)?;
         Some(EventId { node, index: before[1 - run].end + after + 1 })
     }
 
@@ -249,8 +249,8 @@ fn pairs(runs: [&dyn Session; 2]) -> Vec<[Option<NodeId>; 2]> {
     let mut pairs: Vec<[Option<NodeId>; 2]> = one
         .into_iter()
         .map(|(node, name)| {
-            let place = others.iter().position(|(_, other)| *other == name);
-            [Some(node), place.map(|place| others.remove(place).0)]
+            let index = others.iter().position(|(_, other)| *other == name);
+            [Some(node), index.map(|index| others.remove(index).0)]
         })
         .collect();
     pairs.extend(others.into_iter().map(|(node, _)| [None, Some(node)]));

@@ -337,14 +337,14 @@ fn unfold(session: &dyn Session, folds: &mut Folds) {
     let trace = session.trace();
     let nodes = trace.nodes();
     for (index, (_, lane)) in trace.lanes().enumerate() {
-        for (place, message) in lane.messages.iter().enumerate() {
-            let Some(to) = nodes.index(message.to).filter(|_| folds.messages[index][place].folded) else {
+        for (position, message) in lane.messages.iter().enumerate() {
+            let Some(to) = nodes.index(message.to).filter(|_| folds.messages[index][position].folded) else {
                 continue;
             };
             let mut answers = trace.sends(EventId { node: message.to, index: message.fate.event });
             let speaks = answers
                 .any(|seq| folds.messages[to].get(seq as usize - 1).is_some_and(|summary| !summary.routine));
-            folds.messages[index][place].folded = !(message.fate.event > 0 && speaks);
+            folds.messages[index][position].folded = !(message.fate.event > 0 && speaks);
         }
     }
     for (index, (_, lane)) in trace.lanes().enumerate() {

@@ -43,7 +43,7 @@ pub fn logs(session: &dyn Session, nodes: &[NodeId], now: Key, (before, count): 
     let leader = leader(session, now).and_then(|leader| session.log(leader, now, before, count));
     let agreed: Vec<Option<LogItem>> = match &leader {
         Some(leader) => leader.items.iter().cloned().map(Some).collect(),
-        None => (0..count).map(|place| majority_entry(&rows, place as usize)).collect(),
+        None => (0..count).map(|index| majority_entry(&rows, index as usize)).collect(),
     };
     for row in rows.iter_mut().filter(|row| row.shared.is_some()) {
         flag_differing_entries(&mut row.entries, &agreed);
@@ -62,9 +62,9 @@ fn leader(session: &dyn Session, now: Key) -> Option<NodeId> {
     servers.filter_map(reign).max().map(|(_, node)| node)
 }
 
-/// The entry that a majority of `rows` hold at index `place`.
-fn majority_entry(rows: &[LogRow], place: usize) -> Option<LogItem> {
-    let held = || rows.iter().filter_map(|row| row.entries.get(place)).map(|entry| &entry.item);
+/// The entry that a majority of `rows` hold at index `index`.
+fn majority_entry(rows: &[LogRow], index: usize) -> Option<LogItem> {
+    let held = || rows.iter().filter_map(|row| row.entries.get(index)).map(|entry| &entry.item);
     held().find(|item| held().filter(|other| is_same(item, other)).count() * 2 > rows.len()).cloned()
 }
 
@@ -76,8 +76,8 @@ fn is_same(one: &LogItem, other: &LogItem) -> bool {
 /// predecessor.
 fn flag_differing_entries(entries: &mut [LogEntry], agreed: &[Option<LogItem>]) {
     let mut before = false;
-    for (place, entry) in entries.iter_mut().enumerate() {
-        before = match agreed.get(place) {
+    for (index, entry) in entries.iter_mut().enumerate() {
+        before = match agreed.get(index) {
             Some(Some(agreed)) => !is_same(&entry.item, agreed),
             Some(None) | None => before,
         };

@@ -96,8 +96,8 @@ fn candidate_hue(trace: &Trace, event: EventId) -> Option<u8> {
         let mut recent = past.iter().rev().filter_map(|it| it.1).take_while(|it| it.epoch >= Some(epoch));
         node != event.node && recent.any(|status| stands_for(status) == Some(epoch))
     });
-    let place = earlier.count().checked_sub(1)?;
-    Some(hue(epoch.wrapping_add(RIVAL_HUE_OFFSETS[place % RIVAL_HUE_OFFSETS.len()])))
+    let index = earlier.count().checked_sub(1)?;
+    Some(hue(epoch.wrapping_add(RIVAL_HUE_OFFSETS[index % RIVAL_HUE_OFFSETS.len()])))
 }
 
 /// The hue of a message of `epoch` that is a rival's request, or the answer to one.

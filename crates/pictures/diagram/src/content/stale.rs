@@ -35,27 +35,27 @@ pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
         later.map(|other| other.from.max(own.from)).min()
     };
     let stale =
-        |own: &Leadership| superseded(own).map(|since| Stale { lane: own.lane, status: own.place, since });
+        |own: &Leadership| superseded(own).map(|since| Stale { lane: own.lane, status: own.index, since });
     all.iter().filter_map(stale).collect()
 }
 
 /// A period during which a node leads an epoch.
 struct Leadership {
     lane: usize,
-    place: usize,
+    index: usize,
     status: Status,
     from: Instant,
     to: Instant,
 }
 
 fn reigns(lane: usize, line: &Lane) -> impl Iterator<Item = Leadership> + '_ {
-    let at = |place: usize| {
-        let (index, _) = line.statuses.get(place)?;
+    let at = |position: usize| {
+        let (index, _) = line.statuses.get(position)?;
         Some(line.events.get((*index as usize).checked_sub(1)?)?.key.instant())
     };
-    line.statuses.iter().enumerate().filter_map(move |(place, (_, status))| {
+    line.statuses.iter().enumerate().filter_map(move |(position, (_, status))| {
         let status = status.filter(|status| status.weight == Weight::Thick && status.epoch.is_some())?;
-        let (from, to) = (at(place)?, at(place + 1).unwrap_or((Ns::NEVER, 0)));
-        Some(Leadership { lane, place, status, from, to })
+        let (from, to) = (at(position)?, at(position + 1).unwrap_or((Ns::NEVER, 0)));
+        Some(Leadership { lane, index: position, status, from, to })
     })
 }

@@ -148,14 +148,14 @@ impl Faults {
         use EventKind::{Amnesia, Boot, Byzantine, Crash, Honest, Pause, Recover, Resume};
         let events = trace.lane(node).map_or(&[][..], |lane| &lane.events);
         let count = events.len().min(trace.node_count_until(node, now) as usize);
-        self.places.extend((self.scanned..count).filter(|&place| {
+        self.places.extend((self.scanned..count).filter(|&index| {
             matches!(
-                events[place].kind,
+                events[index].kind,
                 Boot | Crash | Amnesia | Recover | Pause | Resume | Byzantine | Honest
             )
         }));
         self.scanned = self.scanned.max(count);
-        let past = self.places.iter().filter(|&&place| place < count).map(|&place| events[place].kind);
+        let past = self.places.iter().filter(|&&index| index < count).map(|&index| events[index].kind);
         let last = |honesty| past.clone().rfind(|kind| matches!(kind, Byzantine | Honest) == honesty);
         match (last(false), last(true)) {
             (Some(Crash), _) => Condition::Down,

@@ -179,34 +179,34 @@ fn partition_strips(
     spans: Option<[(Instant, Instant); 2]>,
 ) -> (Vec<Strip>, Vec<(usize, Strip)>) {
     let shown = lanes.shown();
-    let lane = |place: usize| trace.nodes().index(shown[place]).unwrap_or(0);
-    let across = |place: usize| lanes.across_at(lane(place)).unwrap_or(0.0);
-    // The boundary between the lane at `place` and the previous one.
-    let border = |place: usize| match place {
+    let lane = |index: usize| trace.nodes().index(shown[index]).unwrap_or(0);
+    let across = |index: usize| lanes.across_at(lane(index)).unwrap_or(0.0);
+    // The boundary between the lane at `index` and the previous one.
+    let border = |index: usize| match index {
         0 => lanes.from,
-        _ if place == shown.len() => (across(place - 1) + lanes.gap_of(shown[place - 1]) / 2.0).max(lanes.to),
-        _ => (across(place - 1) + across(place)) / 2.0,
+        _ if index == shown.len() => (across(index - 1) + lanes.gap_of(shown[index - 1]) / 2.0).max(lanes.to),
+        _ => (across(index - 1) + across(index)) / 2.0,
     };
     let mut runs: Vec<Run> = Vec::new();
-    for (place, &side) in shown.iter().enumerate().filter_map(|(place, node)| Some((place, sides.get(node)?)))
+    for (index, &side) in shown.iter().enumerate().filter_map(|(index, node)| Some((index, sides.get(node)?)))
     {
         match runs.last_mut() {
-            Some(run) if run.0 == side && run.2 + 1 == place => run.2 = place,
-            _ => runs.push((side, place, place)),
+            Some(run) if run.0 == side && run.2 + 1 == index => run.2 = index,
+            _ => runs.push((side, index, index)),
         }
     }
     if runs.iter().all(|run| run.0 == runs[0].0) {
         return (Vec::new(), Vec::new());
     }
     let half = (lanes.gap * 0.19).min(14.0);
-    let wall = |place: usize| Strip {
-        lanes: (lane(place - 1), lane(place)),
-        near: border(place) - half,
-        far: border(place) + half,
+    let wall = |index: usize| Strip {
+        lanes: (lane(index - 1), lane(index)),
+        near: border(index) - half,
+        far: border(index) + half,
     };
     // Prefer walls that no message of the whole partition crosses: a client that is silent in the focus may show its
     // side later. Fall back to the messages in the focus.
-    if let Some(walls) = (0..2).find_map(|place| walls(trace, lanes, &runs, spans.map(|it| it[place]))) {
+    if let Some(walls) = (0..2).find_map(|index| walls(trace, lanes, &runs, spans.map(|it| it[index]))) {
         return (walls.into_iter().map(wall).collect(), Vec::new());
     }
 
@@ -227,8 +227,8 @@ fn walls(trace: &Trace, lanes: &Lanes, runs: &[Run], span: Option<(Instant, Inst
         .flat_map(|span| talks(trace, span))
         .filter_map(|(from, to)| lanes.across(from).zip(lanes.across(to)));
     let ways: Vec<(f64, f64)> = ways.map(|(one, other)| (one.min(other), one.max(other))).collect();
-    let is_free = |&place: &usize| {
-        let across = lanes.across(lanes.shown()[place]).unwrap_or(0.0);
+    let is_free = |&index: &usize| {
+        let across = lanes.across(lanes.shown()[index]).unwrap_or(0.0);
         !ways.iter().any(|&(near, far)| near < across && across <= far)
     };
     let borders = runs.windows(2).filter(|pair| pair[0].0 != pair[1].0);

@@ -109,18 +109,18 @@ fn stack(bars: &mut [Bar], (near, room): (f64, f64), height: f64, is_crowded: bo
     let taken = rows as f64 * (height + 2.0);
     let mut thin = vec![f64::NEG_INFINITY; (((room - taken) / THIN_ROW_PX) as usize).max(2)];
     let mut all_fit = true;
-    for place in 0..bars.len() {
-        let Bar { from, to, is_aside, .. } = bars[place];
+    for index in 0..bars.len() {
+        let Bar { from, to, is_aside, .. } = bars[index];
         let row = last.iter().position(|last| last.is_none_or(|last| bars[last].to <= from));
         let (down, high) = if let Some(row) = row.filter(|_| !(is_crowded && is_aside)) {
-            last[row] = Some(place);
+            last[row] = Some(index);
             (row as f64 * (height + 2.0), height)
         } else {
-            let row = thin.iter().position(|&end| end <= from).unwrap_or(place % thin.len());
+            let row = thin.iter().position(|&end| end <= from).unwrap_or(index % thin.len());
             (thin[row], all_fit) = (thin[row].max(to), false);
             (taken + row as f64 * THIN_ROW_PX, THIN_ROW_PX * 0.6)
         };
-        (bars[place].near, bars[place].far) = (near + down, near + down + high);
+        (bars[index].near, bars[index].far) = (near + down, near + down + high);
     }
     all_fit
 }

@@ -218,11 +218,11 @@ impl EventLayout {
     }
 
     pub fn arrow(&self, trace: &Trace, id: MsgId) -> Option<&Arrow> {
-        self.arrows.get(self.place_of(trace, id)? as usize)
+        self.arrows.get(self.index_of(trace, id)? as usize)
     }
 
     /// A message's index in `arrows`.
-    pub fn place_of(&self, trace: &Trace, id: MsgId) -> Option<u32> {
+    pub fn index_of(&self, trace: &Trace, id: MsgId) -> Option<u32> {
         if id.is_copy() || self.first.is_empty() {
             return self.single.get(&id).copied();
         }
@@ -262,8 +262,8 @@ impl EventLayout {
             (other.from, other.event, other.to) == (arrow.from, arrow.event, arrow.to) && !other.folded
         };
         let places: Vec<f64> = last.iter().filter(is_twin).map(|other| other.x1).collect();
-        for place in places {
-            let by = place + apart - arrow.x1;
+        for index in places {
+            let by = index + apart - arrow.x1;
             if (0.0..2.0 * apart).contains(&by) {
                 (arrow.x0, arrow.x1) = (arrow.x0 + by, arrow.x1 + by);
             }
@@ -386,9 +386,9 @@ impl EventLayout {
     pub fn cut_into_chunks(&mut self) {
         let count = (self.length / CHUNK).ceil().max(1.0) as usize;
         self.chunks = vec![Chunk { arrows: Vec::new(), drawn: 0, reach: 0.0, times: None }; count];
-        for (place, arrow) in self.arrows.iter().enumerate().filter(|(_, arrow)| !arrow.hidden) {
+        for (index, arrow) in self.arrows.iter().enumerate().filter(|(_, arrow)| !arrow.hidden) {
             let chunk = &mut self.chunks[((arrow.x0 / CHUNK) as usize).min(count - 1)];
-            chunk.arrows.push(place as u32);
+            chunk.arrows.push(index as u32);
             chunk.drawn += usize::from(!arrow.folded);
             chunk.reach = chunk.reach.max(arrow.x1);
             let (first, last) = chunk.times.unwrap_or((arrow.sent, arrow.over));
@@ -398,9 +398,9 @@ impl EventLayout {
 
     /// The chunks that overlap `window`, or whose arrows reach into it.
     pub fn chunks_within(&self, window: (f64, f64)) -> impl Iterator<Item = usize> + '_ {
-        self.chunks.iter().enumerate().filter_map(move |(place, chunk)| {
-            let from = place as f64 * CHUNK;
-            (from <= window.1 && chunk.reach.max(from + CHUNK) >= window.0).then_some(place)
+        self.chunks.iter().enumerate().filter_map(move |(index, chunk)| {
+            let from = index as f64 * CHUNK;
+            (from <= window.1 && chunk.reach.max(from + CHUNK) >= window.0).then_some(index)
         })
     }
 }

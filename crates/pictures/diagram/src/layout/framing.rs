@@ -345,8 +345,8 @@ impl<'a> Framing<'a> {
             }
         }
         let is_crowded = dim.len() > MAX_DIM;
-        for (lane, place) in dim.into_iter().filter(|_| is_crowded) {
-            folds.messages[lane][place].folded = true;
+        for (lane, position) in dim.into_iter().filter(|_| is_crowded) {
+            folds.messages[lane][position].folded = true;
         }
         for (lane, (node, line)) in trace.lanes().enumerate() {
             for ((event, index), quiet) in line.events.iter().zip(1..).zip(&mut folds.quiet[lane]) {

@@ -47,18 +47,18 @@ const PACKED_CLIENT: f64 = 2.7;
 /// A client with more calls than this keeps a full lane, for its rows of concurrent calls.
 const MAX_THIN_LANE_CALLS: usize = 200;
 
-/// Whether a boundary lies just before the lane at `place`: between servers and clients, or at either end of a group of
+/// Whether a boundary lies just before the lane at `index`: between servers and clients, or at either end of a group of
 /// lanes.
-fn begins_a_group(shown: &[NodeId], belong: &[Group], place: usize) -> bool {
-    let group = |place: usize| {
-        let node = shown.get(place)?;
+fn begins_a_group(shown: &[NodeId], belong: &[Group], index: usize) -> bool {
+    let group = |index: usize| {
+        let node = shown.get(index)?;
         belong.iter().position(|group| group.nodes.contains(node))
     };
     let are_one = |one: usize, other: usize| group(one).is_some() && group(one) == group(other);
-    let parts = shown[place - 1].is_client() != shown[place].is_client();
+    let parts = shown[index - 1].is_client() != shown[index].is_client();
     parts
-        || !are_one(place - 1, place)
-            && (place > 1 && are_one(place - 2, place - 1) || are_one(place, place + 1))
+        || !are_one(index - 1, index)
+            && (index > 1 && are_one(index - 2, index - 1) || are_one(index, index + 1))
 }
 
 impl Lanes {
@@ -73,8 +73,8 @@ impl Lanes {
         is_log: bool,
     ) -> Lanes {
         let shown = shown(nodes, view);
-        let begins = |place: usize| place > 0 && begins_a_group(&shown, belong, place);
-        let groups = (1..shown.len()).filter(|&place| begins(place)).count();
+        let begins = |position: usize| position > 0 && begins_a_group(&shown, belong, position);
+        let groups = (1..shown.len()).filter(|&position| begins(position)).count();
         let calls = if shown.last().is_some_and(|node| node.is_client()) { CALL_BAR_ROOM } else { 0.0 };
         let steps = shown.len() as f64 + groups as f64 * GROUPS_APART + calls;
         let room = (space.across_px - before - after).max(0.0);
@@ -90,8 +90,8 @@ impl Lanes {
         let gap = ((room / steps.max(1.0) * 64.0).floor() / 64.0).clamp(least, most);
         let mut across = vec![None; nodes.len()];
         let mut next = before + gap / 2.0;
-        for (place, &node) in shown.iter().enumerate() {
-            if begins(place) {
+        for (position, &node) in shown.iter().enumerate() {
+            if begins(position) {
                 next += gap * GROUPS_APART;
             }
             if let Some(index) = nodes.index(node) {
@@ -103,9 +103,9 @@ impl Lanes {
         for group in &view.groups {
             let visible = || group.iter().filter(|node| !view.hidden_nodes.contains(node));
             let places = || visible().filter_map(|&node| nodes.index(node));
-            let Some(first) = places().find(|&place| across[place].is_some()) else { continue };
-            for place in places().filter(|&place| across[place].is_none()).collect::<Vec<_>>() {
-                (across[place], rows[place]) = (across[first], first);
+            let Some(first) = places().find(|&position| across[position].is_some()) else { continue };
+            for position in places().filter(|&position| across[position].is_none()).collect::<Vec<_>>() {
+                (across[position], rows[position]) = (across[first], first);
             }
         }
         let to = (next - gap / 2.0 + gap * calls).max(before);
@@ -153,7 +153,7 @@ impl Lanes {
     /// Respaces a story's lanes within the same total size: wider gaps where a partition's wall runs, and smaller
     /// margins. Keeps the lanes as they are if a call's bar would have no room.
     pub fn with_walls(mut self, view: &View, partitions: &[Sides]) -> Lanes {
-        let after = |place: usize| match (self.shown[place], self.shown.get(place + 1)) {
+        let after = |position: usize| match (self.shown[position], self.shown.get(position + 1)) {
             (own, Some(next))
                 if partitions.iter().any(|sides| {
                     sides.get(&own).zip(sides.get(next)).is_some_and(|(one, other)| one != other)
@@ -213,9 +213,9 @@ impl Lanes {
     pub fn only(&self, nodes: Nodes) -> Lanes {
         let across = nodes.iter().map(|node| self.across(node)).collect();
         let shown = self.shown.iter().copied().filter(|&node| nodes.index(node).is_some()).collect();
-        let row = |place: usize| {
-            let first = self.nodes.index(nodes.at(place)).map(|place| self.nodes.at(self.rows[place]));
-            first.and_then(|first| nodes.index(first)).unwrap_or(place)
+        let row = |index: usize| {
+            let first = self.nodes.index(nodes.at(index)).map(|index| self.nodes.at(self.rows[index]));
+            first.and_then(|first| nodes.index(first)).unwrap_or(index)
         };
         let rows = (0..nodes.len()).map(row).collect();
         Lanes { nodes, shown, across, rows, ..*self }
@@ -262,7 +262,7 @@ impl Lanes {
             .iter()
             .enumerate()
             .filter(|(_, other)| **other == row)
-            .map(|(place, _)| self.nodes.at(place))
+            .map(|(position, _)| self.nodes.at(position))
             .collect()
     }
 

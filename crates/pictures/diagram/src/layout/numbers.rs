@@ -81,15 +81,15 @@ impl Numbers {
         let most = digits_of(nice_step(coarse / FINER_STEP_DIVISOR));
         let room = room_for(most);
         let words = |gap: &Break| break_room(gap, view);
-        let edges = |place: usize| {
-            let before = place.checked_sub(1).map(|before| &axis.breaks[before]);
+        let edges = |index: usize| {
+            let before = index.checked_sub(1).map(|before| &axis.breaks[before]);
             let from = before.map_or(LEAD, |gap| gap.clear.max(middle(gap) + words(gap)));
-            let to = axis.breaks.get(place).map_or(length, |gap| middle(gap) - words(gap));
+            let to = axis.breaks.get(index).map_or(length, |gap| middle(gap) - words(gap));
             (from, to)
         };
         let mut spans: Vec<Span> = Vec::new();
-        for place in 0..=axis.breaks.len() {
-            let (from, to) = edges(place);
+        for index in 0..=axis.breaks.len() {
+            let (from, to) = edges(index);
             if from < to {
                 let is_roomy = trace.is_sketch() && STEP.as_secs_f64() * px_per_s >= text * 1.5;
                 let step = if is_roomy {

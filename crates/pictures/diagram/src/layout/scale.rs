@@ -103,8 +103,8 @@ impl Axis {
         let mut within: Vec<&mut Break> =
             self.breaks.iter_mut().filter(|gap| from < gap.to && gap.from < to).collect();
         sorted::sort_by_key(&mut within, |gap| std::cmp::Reverse(gap.span));
-        for (place, gap) in within.into_iter().enumerate() {
-            gap.is_marked = place < 2 && gap.span.0 >= least && from < gap.from && gap.to < to;
+        for (index, gap) in within.into_iter().enumerate() {
+            gap.is_marked = index < 2 && gap.span.0 >= least && from < gap.from && gap.to < to;
         }
     }
 }
@@ -212,10 +212,10 @@ pub(crate) fn warp(
     let mut last = vec![(f64::NEG_INFINITY, (Ns::NEVER, 0)); lanes];
     let (mut now, mut x) = ((Ns::ZERO, 0), from);
     let mut xs = Vec::with_capacity(marks.len());
-    let (mut place, mut claimed) = (0, 0.0);
-    while place < marks.len() {
-        let at = marks[place].at;
-        let count = marks[place..].partition_point(|mark| mark.at == at);
+    let (mut index, mut claimed) = (0, 0.0);
+    while index < marks.len() {
+        let at = marks[index].at;
+        let count = marks[index..].partition_point(|mark| mark.at == at);
         if at > now {
             let span = at.0.since(now.0);
             let true_gap = span.0 as f64 * rate;
@@ -230,7 +230,7 @@ pub(crate) fn warp(
         // Simultaneous marks share a column if they are on different lanes, and follow each other if on the same lane.
         let mut column = x.max(claimed);
         let is_broken = breaks.last().is_some_and(|gap: &Break| gap.to == x);
-        for mark in &marks[place..place + count] {
+        for mark in &marks[index..index + count] {
             if let Some(&(end, when)) = last.get(mark.lane)
                 && when != at
             {
@@ -244,7 +244,7 @@ pub(crate) fn warp(
         if let Some(gap) = breaks.last_mut().filter(|_| is_broken) {
             gap.to = column;
         }
-        for mark in &marks[place..place + count] {
+        for mark in &marks[index..index + count] {
             let mut own = column;
             if let Some(end) = last.get_mut(mark.lane) {
                 if end.1 == at {
@@ -258,14 +258,14 @@ pub(crate) fn warp(
         if let Some(gap) = breaks.last_mut().filter(|_| is_broken) {
             gap.clear = x;
         }
-        let claims = marks[place..place + count].iter().filter(|mark| mark.lane == usize::MAX);
+        let claims = marks[index..index + count].iter().filter(|mark| mark.lane == usize::MAX);
         claimed = x + claims.map(|mark| mark.room).sum::<f64>();
         // Time stands still from the first of the simultaneous marks to the last.
         curve.add(at, column);
         if x > column {
             curve.points.push((at, x));
         }
-        place += count;
+        index += count;
     }
     (curve, breaks, xs)
 }

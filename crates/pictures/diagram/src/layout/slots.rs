@@ -42,8 +42,8 @@ pub(super) fn axis(
         let last = (trace.reached(), u32::MAX);
         let (front, mut lines, xs) = order(&marks.list, count, LEAD, column, last);
         // Nodes that share a lane share its curve.
-        for (place, &row) in marks.of.2.1.iter().enumerate().filter(|(place, row)| *place != **row) {
-            lines[place] = lines[row].clone();
+        for (position, &row) in marks.of.2.1.iter().enumerate().filter(|(position, row)| *position != **row) {
+            lines[position] = lines[row].clone();
         }
         (Axis::logical(front, lines), xs)
     };
@@ -139,8 +139,8 @@ fn marks(trace: &Trace, slots: Vec<Slot>) -> (Vec<Mark>, Vec<Owner>) {
         let after = cause.and_then(|id| {
             let sender = nodes.index(id.node)?;
             let event = trace.message(id.original())?.event;
-            let place = *place_of[sender].get(event.checked_sub(1)? as usize)?;
-            (place != u32::MAX).then_some(place as usize)
+            let position = *place_of[sender].get(event.checked_sub(1)? as usize)?;
+            (position != u32::MAX).then_some(position as usize)
         });
         if let Some((lane, index)) = owner {
             place_of[lane][index as usize - 1] = marks.len() as u32;

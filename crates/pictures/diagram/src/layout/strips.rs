@@ -118,20 +118,20 @@ impl Rows {
             chain.push(outer);
         }
         for id in chain.into_iter().rev() {
-            let place = id.index as usize - 1;
-            let Some(span) = session.spans().span(id).filter(|_| self.places[place].is_none()) else {
+            let index = id.index as usize - 1;
+            let Some(span) = session.spans().span(id).filter(|_| self.places[index].is_none()) else {
                 continue;
             };
             let Some(lasted) = span.lasted else { continue };
             let outer = span.parent.filter(|outer| outer.node == id.node);
             let outer = outer.and_then(|outer| *self.places.get(outer.index as usize - 1)?);
             let first = outer.map_or(0, |row| row + 1);
-            let at = line.events[place].key.at;
+            let at = line.events[index].key.at;
             let free = (first..self.ends.len()).find(|&row| self.ends[row] <= at);
             let row = free.unwrap_or(self.ends.len().max(first)).min(most - 1);
             self.ends.resize(self.ends.len().max(row + 1), Ns::ZERO);
             self.ends[row] = self.ends[row].max(at + lasted);
-            self.places[place] = Some(row);
+            self.places[index] = Some(row);
         }
     }
 }

@@ -57,8 +57,8 @@ fn corrections(line: &Lane, window: (Ns, Ns)) -> impl Iterator<Item = (i64, (Ns,
 /// The clock's constant-rate segments that overlap `window`, each with its end time.
 fn segments(line: &Lane, window: (Ns, Ns)) -> impl Iterator<Item = (&Segment, Ns)> {
     let segments = line.clock.segments();
-    segments.iter().enumerate().filter_map(move |(place, segment)| {
-        let until = segments.get(place + 1).map_or(Ns::NEVER, |next| next.from);
+    segments.iter().enumerate().filter_map(move |(index, segment)| {
+        let until = segments.get(index + 1).map_or(Ns::NEVER, |next| next.from);
         (segment.from <= window.1 && until > window.0).then_some((segment, until.min(window.1)))
     })
 }

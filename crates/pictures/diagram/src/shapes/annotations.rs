@@ -130,8 +130,8 @@ impl<'a> PresentLine<'a> {
             _ if text.topic == Topic::Duration && !text.is_required() => text.from <= moment.now.instant(),
             _ if !moment.hides_future => true,
             About::Event(_, id) => moment.shows_event(id),
-            About::Arrow(place) => {
-                let arrow = &self.layout.event_layout.arrows[place as usize];
+            About::Arrow(index) => {
+                let arrow = &self.layout.event_layout.arrows[index as usize];
                 if moment.is_story() {
                     return moment.shows_arrow(arrow) && self.layout.has_reached(caption, moment.now);
                 }

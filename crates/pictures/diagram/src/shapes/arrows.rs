@@ -51,8 +51,8 @@ pub(crate) fn chunk(
     if chunk.is_dense() {
         return draw_dense_chunk(pen, moment, lanes, event_layout, chunk);
     }
-    for &place in &chunk.arrows {
-        let arrow = &event_layout.arrows[place as usize];
+    for &position in &chunk.arrows {
+        let arrow = &event_layout.arrows[position as usize];
         if arrow.folded || !moment.shows_arrow(arrow) || moment.is_under_way(arrow) {
             continue;
         }
@@ -366,8 +366,8 @@ fn draw_dense_chunk(
 ) {
     let mut lines: Vec<(Option<u8>, FateKind, [i64; 4])> = Vec::new();
     let mut count = 0;
-    for &place in &chunk.arrows {
-        let arrow = &event_layout.arrows[place as usize];
+    for &index in &chunk.arrows {
+        let arrow = &event_layout.arrows[index as usize];
         if arrow.folded || !moment.shows_arrow(arrow) {
             continue;
         }

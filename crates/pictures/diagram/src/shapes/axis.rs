@@ -80,7 +80,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
     let first = breaks.partition_point(|gap| (gap.from + gap.to) / 2.0 < from);
     // Skip a break that ends after `until`: it would reveal how long nothing will happen.
     let here = breaks[first..].iter().take_while(|gap| (gap.from + gap.to) / 2.0 < to && gap.to <= until);
-    for (place, gap) in (first..).zip(here).filter(|(_, gap)| gap.is_marked) {
+    for (index, gap) in (first..).zip(here).filter(|(_, gap)| gap.is_marked) {
         let middle = (gap.from + gap.to) / 2.0;
         let key = format!("{}", gap.from as i64);
         let span = idle(gap.span);
@@ -110,8 +110,8 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
         // tooltips.
         let room = (words.width() + 1.5 * text).max(text * 2.2);
         let is_close = |other: &&Break| ((other.from + other.to) / 2.0 - middle).abs() < room;
-        let mut earlier = breaks[..place].iter().rev().take_while(is_close);
-        let mut later = breaks[place + 1..].iter().take_while(is_close).filter(|it| it.to <= until);
+        let mut earlier = breaks[..index].iter().rev().take_while(is_close);
+        let mut later = breaks[index + 1..].iter().take_while(is_close).filter(|it| it.to <= until);
         if earlier.any(|it| it.is_marked && it.span >= gap.span)
             || later.any(|it| it.is_marked && it.span > gap.span)
         {

@@ -75,12 +75,12 @@ fn outline(pen: &Pen, strip: &Strip, [near, far]: [(f64, f64); 2], chunk: (f64, 
 fn strip_in(
     pen: &mut Pen,
     moment: &Moment<'_>,
-    (band, place): (&Band, usize),
+    (band, index): (&Band, usize),
     [near, far]: [(f64, f64); 2],
     chunk: (f64, f64),
 ) {
-    let strip = &band.strips[place];
-    let key = format!("{}-{place}", band.entry);
+    let strip = &band.strips[index];
+    let key = format!("{}-{index}", band.entry);
     let cut = |along: f64| along.clamp(chunk.0, chunk.1);
     let kind = match band.kind {
         BandKind::Partition { .. } => "partition",

@@ -112,7 +112,7 @@ impl Panel<'_> {
         let lanes: Map<NodeId, f64> = nodes
             .iter()
             .zip(0..)
-            .map(|(&node, place)| (node, self.top + TITLE_HEIGHT_EM * em + pitch * (f64::from(place) + 0.5)))
+            .map(|(&node, index)| (node, self.top + TITLE_HEIGHT_EM * em + pitch * (f64::from(index) + 0.5)))
             .collect();
         let gutter = lanes.iter().map(|(&node, &y)| self.name(node, y)).fold(0.0, f64::max);
         let dots = self.dots(&lanes, gutter + OVERHANG * em);
@@ -261,9 +261,9 @@ impl Panel<'_> {
         };
         let headlines = &session.trace().lane(id.node)?.headlines;
         let outcome = || {
-            let place =
+            let index =
                 headlines.iter().filter(|it| it.event == id.index).position(|it| it.rank.is_some())?;
-            Some(Heading::of(session.headlines(id).get(place)?).title)
+            Some(Heading::of(session.headlines(id).get(index)?).title)
         };
         session
             .caption(id)

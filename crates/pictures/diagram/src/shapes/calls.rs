@@ -77,17 +77,17 @@ impl Calls {
         let gap = (room / text_px / (clients.len() + 1) as f64).clamp(MIN_LANE_GAP_EM, MAX_LANE_GAP_EM);
         let mut lanes = vec![Vec::<u32>::new(); clients.len()];
         let mut ends: Vec<Option<usize>> = vec![None; moments];
-        for (place, call) in calls.iter().enumerate() {
+        for (index, call) in calls.iter().enumerate() {
             if let Some(lane) = lanes.get_mut(call.client as usize) {
                 // A bar without an answer ends where its client calls again.
                 let open = lane.last().map(|&last| last as usize).filter(|&last| calls[last].ended.is_none());
                 if let Some(end) = ends.get_mut(call.began as usize) {
                     *end = end.or(open);
                 }
-                lane.push(place as u32);
+                lane.push(index as u32);
             }
             if let Some(end) = call.ended.and_then(|ended| ends.get_mut(ended as usize)) {
-                *end = Some(place);
+                *end = Some(index);
             }
         }
 
@@ -98,7 +98,7 @@ impl Calls {
         let mut xs: Vec<f64> = Vec::with_capacity(moments);
         let mut x = text_px;
         for end in ends {
-            x = end.map_or(x, |place| x.max(end_of_label(&xs, &calls[place])));
+            x = end.map_or(x, |index| x.max(end_of_label(&xs, &calls[index])));
             xs.push(x);
             x += text_px * 0.4;
         }
@@ -143,13 +143,13 @@ impl Calls {
 
     /// An operation's bar. If it never returned, the bar extends to the client's next call or to the end.
     pub fn bar(&self, call: u32, zoom: f64) -> Option<Extent> {
-        let (place, call) = (call, self.calls.get(call as usize)?);
+        let (index, call) = (call, self.calls.get(call as usize)?);
         let from = self.along(call.began, zoom)?;
         let to = match call.ended {
             Some(ended) => self.along(ended, zoom)?,
             None => {
                 let lane = self.lanes.get(call.client as usize)?;
-                let next = lane.get(lane.partition_point(|&other| other <= place));
+                let next = lane.get(lane.partition_point(|&other| other <= index));
                 let next = next.and_then(|&next| self.along(self.calls[next as usize].began, zoom));
                 next.map_or_else(|| self.length(zoom), |next| next - 2.0)
             }
@@ -212,8 +212,8 @@ impl Calls {
             .title(title);
     }
 
-    fn draw(&self, pen: &mut Pen, place: u32, part: &Part) {
-        let (Some(bar), Some(call)) = (self.bar(place, part.zoom), self.calls.get(place as usize)) else {
+    fn draw(&self, pen: &mut Pen, index: u32, part: &Part) {
+        let (Some(bar), Some(call)) = (self.bar(index, part.zoom), self.calls.get(index as usize)) else {
             return;
         };
         let (fate, word) = match call.fate {
@@ -224,14 +224,14 @@ impl Calls {
         let client = self.clients.get(call.client as usize).map_or("", String::as_str);
         let title = format!("{client}: {}{word}", call.words);
         pen.rect(
-            format!("call-{place}"),
+            format!("call-{index}"),
             format!("{} {}{fate}", Class::Op, Class::Call),
             at(bar.from, bar.near),
             at(bar.to, bar.far),
             (self.text * 0.4).min((bar.to - bar.from) / 2.0),
         )
         .title(title);
-        self.label(pen, (place, call), bar, part);
+        self.label(pen, (index, call), bar, part);
     }
 
     /// Labels a bar, and repeats the label along a long one.

@@ -19,7 +19,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
     let emphasis = match text.about {
         About::Event(lane, id) => moment.event_emphasis(lane, id),
         About::Arrow(_) if moment.is_story() => Emphasis::InStory,
-        About::Arrow(place) => moment.arrow_emphasis(&layout.event_layout.arrows[place as usize]),
+        About::Arrow(index) => moment.arrow_emphasis(&layout.event_layout.arrows[index as usize]),
         About::Call { .. } | About::Other => Emphasis::Normal,
     };
     let dim = emphasis.classes();

@@ -352,8 +352,8 @@ impl Painter<'_> {
             layout.event_layout.chunks_within(self.window).filter(|&chunk| self.is_split(chunk)).collect();
         self.now(LayerKind::UnderWay.name(), &|pen| {
             for &chunk in &chunks {
-                for &place in &layout.event_layout.chunks[chunk].arrows {
-                    let arrow = &layout.event_layout.arrows[place as usize];
+                for &index in &layout.event_layout.chunks[chunk].arrows {
+                    let arrow = &layout.event_layout.arrows[index as usize];
                     let is_left_out = arrow.folded && !layout.ink.has(Ink::BACKGROUND);
                     if moment.is_under_way(arrow) && !is_left_out {
                         arrows::under_way(pen, moment, &layout.lanes, &layout.event_layout, arrow, unit);

@@ -86,10 +86,10 @@ impl Scene {
         if self.height > 0.0 {
             pen.line("rule", "ending-rule", at(0.0, 0.0), at(self.width, 0.0));
         }
-        for (place, line) in lines.iter().enumerate() {
-            let y = (1.2 + LEADING * place as f64) * em;
+        for (index, line) in lines.iter().enumerate() {
+            let y = (1.2 + LEADING * index as f64) * em;
             let words = PlacedText { x: INDENT * em, y, ..PlacedText::unplaced(line.as_str(), em, true) };
-            pen.words(format!("line~{place}"), "ending-name", &words);
+            pen.words(format!("line~{index}"), "ending-name", &words);
         }
         self.append(&Layer { name: "ending", chunk: 0, shapes: Rc::new(pen.shapes) }, (0.0, 0.0));
         if is_down {
@@ -161,8 +161,8 @@ fn shifted_path(path: &str, by: [f64; 2]) -> String {
             shifted += numbers;
             continue;
         }
-        for (place, number) in numbers.split(' ').filter_map(decimal::read).enumerate() {
-            let _ = write!(shifted, "{}{}", if place > 0 { " " } else { "" }, px(number + by[place % 2]));
+        for (index, number) in numbers.split(' ').filter_map(decimal::read).enumerate() {
+            let _ = write!(shifted, "{}{}", if index > 0 { " " } else { "" }, px(number + by[index % 2]));
         }
     }
     shifted

@@ -30,7 +30,7 @@ pub(crate) fn cover(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         arrow.map(|it| it.x0).or(event_layout.event(layout.nodes.index(node)?, index))
     };
 
-    for (place, &node) in lanes.shown().iter().enumerate() {
+    for (position, &node) in lanes.shown().iter().enumerate() {
         let Some(across) = lanes.across(node).filter(|&it| Some(it) != lanes.across(viewer)) else {
             continue;
         };
@@ -38,8 +38,8 @@ pub(crate) fn cover(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let from = known.map_or(0.0, |x| x + CLEARANCE * layout.view.text_px).min(layout.length());
 
         // The fog of adjacent lanes meets halfway between them, and overlaps a little so that no seam shows.
-        let [before, after] = [place.wrapping_sub(1), place + 1].map(|place| {
-            let neighbour = lanes.shown().get(place).and_then(|&it| lanes.across(it));
+        let [before, after] = [position.wrapping_sub(1), position + 1].map(|position| {
+            let neighbour = lanes.shown().get(position).and_then(|&it| lanes.across(it));
             neighbour.map_or(lanes.gap_of(node), |it| (it - across).abs()) / 2.0 + 0.5
         });
         pen.rect(

@@ -30,11 +30,11 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
         order_of_entries(pen, layout, session);
     }
     let rows = names::rows(session, &layout.lanes, &layout.view);
-    for (place, &node) in layout.lanes.shown().iter().enumerate() {
+    for (index, &node) in layout.lanes.shown().iter().enumerate() {
         tint_place(pen, layout, session, node);
         match layout.view.flow {
             Flow::LeftToRight => draw_head_beside_lane(pen, layout, session, node, now),
-            Flow::TopToBottom => draw_head_above(pen, layout, session, (node, place), rows, now),
+            Flow::TopToBottom => draw_head_above(pen, layout, session, (node, index), rows, now),
         }
     }
 }
@@ -267,8 +267,8 @@ fn draw_head_beside_lane(pen: &mut Pen, layout: &Layout, session: &dyn Session, 
         if below.len() > fitting && (node.is_client() || summary.condition != Condition::Healthy) {
             below.retain(|&(_, part)| part != HeadText::Role);
         }
-        for (place, (words, part)) in below.iter().take(fitting).enumerate() {
-            put(pen, part.class(), *part, x, y + text * (1.2 + 1.2 * place as f64), text, room, words);
+        for (index, (words, part)) in below.iter().take(fitting).enumerate() {
+            put(pen, part.class(), *part, x, y + text * (1.2 + 1.2 * index as f64), text, room, words);
         }
     } else {
         put(pen, "name", HeadText::Name, x, y + text * 0.35, size, room, &name);
@@ -295,7 +295,7 @@ fn draw_head_above(
     pen: &mut Pen,
     layout: &Layout,
     session: &dyn Session,
-    (node, place): (NodeId, usize),
+    (node, index): (NodeId, usize),
     rows: usize,
     now: Key,
 ) {
@@ -305,7 +305,7 @@ fn draw_head_above(
     let name = names::name_at(session, &layout.lanes, node);
     let title = title(&name, &summary);
     let room = layout.lanes.gap - text * APART;
-    for (line, words) in name_above(layout, session, name, (x, place), rows).iter().enumerate() {
+    for (line, words) in name_above(layout, session, name, (x, index), rows).iter().enumerate() {
         pen.words(format!("{node}-0{}", "~".repeat(line)), Class::HeadName, words)
             .target(Target::Lane(node))
             .title(title.clone());
@@ -320,7 +320,7 @@ fn draw_head_above(
         if is_whole { (summary.role.as_str(), "") } else { split.unwrap_or(parts(&summary.role)) };
     // In a story, stagger the roles from the second line on. A long role of the first lane reaches into the corner, and
     // the web page has a button at the top of that corner.
-    let turn = (place + usize::from(layout.told.is_some())) % turns;
+    let turn = (index + usize::from(layout.told.is_some())) % turns;
     let [role_y, last_y] = [turn, turns].map(|line| text * (2.8 + LINE * (line + rows - 1) as f64));
     let stale = format!("{epoch} {}", summary.condition.words()).trim_start().to_owned();
     let last = match summary.condition {
@@ -361,19 +361,19 @@ fn draw_head_above(
     }
 }
 
-/// The lines of the name above the vertical lane at `x`, which is the `place`th.
+/// The lines of the name above the vertical lane at `x`, which is the `index`th.
 fn name_above(
     layout: &Layout,
     session: &dyn Session,
     name: String,
-    (x, place): (f64, usize),
+    (x, index): (f64, usize),
     rows: usize,
 ) -> Vec<PlacedText> {
     let (lanes, text) = (&layout.lanes, layout.view.text_px);
     let (room, large) = (lanes.gap - text * APART, text * names::LARGE);
     let size = if rows == 1 && bold_width(&name, large) <= room { large } else { text };
     let lines = names::lines(session, lanes, &layout.view, &fit_host_name(layout, session, name, size, room));
-    let first = if session.trace().is_sketch() { rows.saturating_sub(lines.len()) } else { place % rows };
+    let first = if session.trace().is_sketch() { rows.saturating_sub(lines.len()) } else { index % rows };
     let line = |(row, content): (usize, String)| PlacedText {
         x: names::middle(lanes, x, bold_width(&content, size)),
         y: text * (1.5 + LINE * row as f64),

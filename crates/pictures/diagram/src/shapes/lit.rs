@@ -117,10 +117,10 @@ impl<'a> Rows<'a> {
     fn new(layout: &'a Layout, session: &dyn Session, request: EventId) -> Rows<'a> {
         let mut rows = Rows { layout, bars: Vec::new(), counts: Map::new() };
         let mut next = vec![(request, None)];
-        let mut place = 0;
+        let mut index = 0;
         // Go breadth-first, so that each child can be placed below its parent.
-        while let Some(&(event, parent)) = next.get(place) {
-            place += 1;
+        while let Some(&(event, parent)) = next.get(index) {
+            index += 1;
             rows.add(session, event, parent);
             if next.len() < MAX_DRAWN_SPANS {
                 next.extend(session.spans().parts(event).into_iter().map(|part| (part, Some(event))));

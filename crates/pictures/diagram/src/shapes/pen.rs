@@ -22,9 +22,9 @@ impl Pen {
     }
 
     fn put(&mut self, key: String, class: String, geometry: Geometry) -> &mut Shape {
-        let place = self.shapes.len();
+        let index = self.shapes.len();
         self.shapes.push(Shape { key, geometry, class, epoch: None, target: None, title: None });
-        &mut self.shapes[place]
+        &mut self.shapes[index]
     }
 
     pub fn line(

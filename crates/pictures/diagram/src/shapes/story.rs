@@ -101,17 +101,17 @@ pub(crate) fn headings(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let key = column.after.to_string();
         let (left, top) = pen.flow.xy(at(column.from, 0.0));
         let alarm = if column.is_violation { " broken" } else { "" };
-        let placed = |place: usize, line: &str, is_bold| {
-            let y = top + (1.2 + LEADING * place as f64) * em;
+        let placed = |index: usize, line: &str, is_bold| {
+            let y = top + (1.2 + LEADING * index as f64) * em;
             PlacedText { x: left + INSET * em, y, ..PlacedText::unplaced(line, em, is_bold) }
         };
-        for (place, line) in column.move_lines.iter().enumerate().filter(|(_, line)| !line.is_empty()) {
-            pen.words(format!("{key}-move~{place}"), "move-title", &placed(place, line, true));
+        for (index, line) in column.move_lines.iter().enumerate().filter(|(_, line)| !line.is_empty()) {
+            pen.words(format!("{key}-move~{index}"), "move-title", &placed(index, line, true));
         }
-        for (place, (line, is_title)) in column.lines.iter().enumerate() {
-            let words = placed(column.move_lines.len() + place, line, *is_title);
+        for (index, (line, is_title)) in column.lines.iter().enumerate() {
+            let words = placed(column.move_lines.len() + index, line, *is_title);
             let class = if *is_title { "episode-title" } else { "episode-detail" };
-            let shape = pen.words(format!("{key}~{place}"), [class, alarm].concat(), &words);
+            let shape = pen.words(format!("{key}~{index}"), [class, alarm].concat(), &words);
             shape.title = column.event.map(|_| column.heading.to_string());
         }
 
@@ -179,10 +179,10 @@ pub(crate) fn count(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         Stamps::Vector => ["", short.as_str()],
         _ => [first.as_str(), "folded"],
     };
-    for (place, line) in lines.into_iter().enumerate().filter(|(_, line)| count > 0 && !line.is_empty()) {
-        let y = top + (1.2 + 1.1 * place as f64) * em;
+    for (index, line) in lines.into_iter().enumerate().filter(|(_, line)| count > 0 && !line.is_empty()) {
+        let y = top + (1.2 + 1.1 * index as f64) * em;
         pen.words(
-            format!("folded~{place}"),
+            format!("folded~{index}"),
             Class::FoldedCount,
             &PlacedText { x: 0.9 * em, y, ..PlacedText::unplaced(line, em, false) },
         )

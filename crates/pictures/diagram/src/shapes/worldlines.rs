@@ -46,7 +46,7 @@ pub(crate) fn chunk(
             }
             continue;
         }
-        for (place, span) in spans(line, event_layout, lane, (from, to)).into_iter().enumerate() {
+        for (position, span) in spans(line, event_layout, lane, (from, to)).into_iter().enumerate() {
             let (class, epoch) = look(line, span.status);
             let class = if node.is_client() { format!("{class} client") } else { class.to_owned() };
             let usual = hue_in(moment.session, epoch).or(host_hue(moment.session, node));
@@ -60,10 +60,20 @@ pub(crate) fn chunk(
                 [("", span.from, middle, rival.or(usual)), ("-led", middle, span.to, usual)]
             {
                 if from < to {
-                    pen.line(format!("{node}-{place}{key}"), class.clone(), at(from, across), at(to, across))
-                        .hue(hue)
-                        .target(Target::Lane(node))
-                        .title(status_text(moment.session, &node.to_string(), line, span.status));
+                    pen.line(
+                        format!("{node}-{position}{key}"),
+                        class.clone(),
+                        at(from, across),
+                        at(to, across),
+                    )
+                    .hue(hue)
+                    .target(Target::Lane(node))
+                    .title(status_text(
+                        moment.session,
+                        &node.to_string(),
+                        line,
+                        span.status,
+                    ));
                 }
             }
 
@@ -72,7 +82,7 @@ pub(crate) fn chunk(
                 let from = event_layout.axis.x_on(lane, stale.since).max(span.from);
                 if from < span.to {
                     pen.line(
-                        format!("{node}-{place}-stale"),
+                        format!("{node}-{position}-stale"),
                         "lane-stale",
                         at(from, across),
                         at(span.to, across),
@@ -106,7 +116,7 @@ pub(crate) fn spans(
     lane: usize,
     (from, to): (f64, f64),
 ) -> Vec<Span> {
-    let x_of = |place: usize| match line.statuses.get(place)?.0 {
+    let x_of = |position: usize| match line.statuses.get(position)?.0 {
         // A sketch's nodes exist before their first event.
         0 => Some(LEAD),
         index => event_layout.event(lane, index),

@@ -180,8 +180,8 @@ fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption
     let all: Vec<_> = heading.into_iter().chain(lines.iter().map(|line| (line.as_str(), 400))).collect();
     let whole = height + LINE_PX * all.len() as f64 + EDGE_PX;
     let _ = writeln!(out, "<view id=\"caption\" viewBox=\"0 0 {} {}\"/>", px(width), px(whole));
-    for (place, (line, weight)) in all.into_iter().enumerate() {
-        let y = px(height + LINE_PX * (place + 1) as f64);
+    for (index, (line, weight)) in all.into_iter().enumerate() {
+        let y = px(height + LINE_PX * (index + 1) as f64);
         let _ = writeln!(
             out,
             "<text x=\"{EDGE_PX}\" y=\"{y}\" font-size=\"{SIZE_PX}\" font-weight=\"{weight}\">{}</text>",

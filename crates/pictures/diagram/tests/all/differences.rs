@@ -90,7 +90,7 @@ fn where_one_log_has_come_so_far_the_other_stands_at_the_same_events() {
     ];
     let found = Differences::of(two(&runs), Texts::Whole);
     let traces = [runs[0].trace(), runs[1].trace()];
-    let key = |run: usize, place: usize| traces[run].event(traces[run].order()[place]).expect("an event").key;
+    let key = |run: usize, index: usize| traces[run].event(traces[run].order()[index]).expect("an event").key;
     assert_eq!(found.across(traces, 0, key(0, 1)), key(1, 2), "both had “two”");
     assert_eq!(found.across(traces, 1, key(1, 3)), key(0, 1), "the first has nothing of its own there");
     assert_eq!(found.across(traces, 1, key(1, 0)), Key::START);

@@ -28,7 +28,7 @@ fn grouped(names: &[&str]) -> Vec<(String, usize)> {
     let mut scenario = Scenario::new("raft", names.len() as u16);
     scenario.workload.clients = 0;
     scenario.names =
-        (0..).zip(names).map(|(place, name)| (NodeId::server(place), (*name).to_owned())).collect();
+        (0..).zip(names).map(|(index, name)| (NodeId::server(index), (*name).to_owned())).collect();
     groups(&scenario).into_iter().map(|group| (group.name, group.nodes.len())).collect()
 }
 

@@ -112,8 +112,8 @@ fn duel(messages: &[&str]) -> Vec<String> {
         call("2ms", "c1", "propose tea", "A"),
         call("3ms", "c2", "propose coffee", "C"),
     ];
-    for (place, message) in (1..).zip(messages) {
-        script.push(json!({ "at": format!("{place}0ms"), "do": "deliver", "message": message }));
+    for (index, message) in (1..).zip(messages) {
+        script.push(json!({ "at": format!("{index}0ms"), "do": "deliver", "message": message }));
     }
     headings(&*run(Scenario { until: Ns::ms(150), ..scripted("paxos", 3, &script) }))
 }

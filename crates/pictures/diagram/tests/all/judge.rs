@@ -123,7 +123,7 @@ fn troubled(protocol: &str, variant: &str, seed: u16) -> Scenario {
     scenario.workload.clients = 2;
     scenario.workload.every = Ns::ms(200);
 
-    let server = |place: u16| NodeId::server((seed + place) % 5);
+    let server = |index: u16| NodeId::server((seed + index) % 5);
     let groups = vec![(0..2).map(server).collect(), (2..5).map(server).collect()];
     let cut = Ns::ms(150 + 80 * u64::from(seed));
     scenario.push(cut, Action::Partition { groups, until: Some(cut + Ns::ms(800)), one_way: false });
@@ -259,9 +259,9 @@ fn slow_the_stories_of_faulty_runs_are_true_at_their_moments() {
         // The judge knows an entry by its text, so no two clients may write the same value.
         scenario.workload.ops.iter_mut().for_each(|it| it.op = it.op.replace("{n}", "{c}00{n}"));
         scenario.network.loss_ppm = 40_000 * u32::from(seed / 10);
-        for place in 0..seed % 4 {
-            let node = NodeId::server((seed / 4 + place) % 5);
-            let at = Ns::ms(u64::from(130 + seed * 37 % 900 + place));
+        for index in 0..seed % 4 {
+            let node = NodeId::server((seed / 4 + index) % 5);
+            let at = Ns::ms(u64::from(130 + seed * 37 % 900 + index));
             scenario.push(at, Action::Crash { node });
             scenario.push(at + Ns::ms(500), Action::Recover { node });
         }

@@ -65,8 +65,8 @@ fn sweep_no_label_covers_another() {
                 let scene = crate::common::scene(&*session, &view, Ns::ms(1_500));
                 let labels = labels(&scene);
                 assert!(labels.len() > 10, "{} labels, seed {seed}, {view:?}", labels.len());
-                for (place, (one, area)) in labels.iter().enumerate() {
-                    for (other, taken) in &labels[place + 1..] {
+                for (index, (one, area)) in labels.iter().enumerate() {
+                    for (other, taken) in &labels[index + 1..] {
                         assert!(!overlap(area, taken), "seed {seed}, {view:?}: {one:?} over {other:?}");
                     }
                 }

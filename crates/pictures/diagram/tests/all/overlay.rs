@@ -192,8 +192,8 @@ fn no_words_of_the_two_lie_on_one_another() {
             boxes.push((left, y - size * 0.8, left + width, y + size * 0.1, content));
         }
         assert!(boxes.len() > 10);
-        for (place, one) in boxes.iter().enumerate() {
-            for other in &boxes[place + 1..] {
+        for (index, one) in boxes.iter().enumerate() {
+            for other in &boxes[index + 1..] {
                 let apart = one.2 <= other.0 || other.2 <= one.0 || one.3 <= other.1 || other.3 <= one.1;
                 assert!(apart, "{one:?} and {other:?}");
             }

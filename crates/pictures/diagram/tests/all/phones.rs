@@ -14,8 +14,8 @@ fn on_a_phone_no_head_touches_another() {
         let scene = layout.scene(&*session, &Frame::at(Key::end_of(now)));
         let words: Vec<_> =
             scene.heads.iter().flat_map(|layer| layer.shapes.iter()).filter_map(level).collect();
-        for (place, one) in words.iter().enumerate() {
-            for other in words[place + 1..].iter().filter(|other| other.2 == one.2) {
+        for (index, one) in words.iter().enumerate() {
+            for other in words[index + 1..].iter().filter(|other| other.2 == one.2) {
                 assert!(one.1 + 3.0 <= other.0 || other.1 + 3.0 <= one.0, "{one:?} and {other:?}");
             }
         }
@@ -38,10 +38,10 @@ fn on_a_phone_roles_are_whole_and_within_the_picture() {
             let scene = layout.scene(&*session, &Frame::at(now));
             let heads = scene.heads.iter().flat_map(|layer| layer.shapes.iter());
             let roles: Vec<_> = heads.filter(|shape| is(shape, "head-role")).filter_map(level).collect();
-            for (place, one) in roles.iter().enumerate() {
+            for (index, one) in roles.iter().enumerate() {
                 assert!(!one.3.ends_with(['.', '…']) && !one.3.contains('’'), "{}: {one:?}", entry.name);
                 assert!(one.0 >= -0.01 && one.1 <= layout.across() + 0.01, "{}: {one:?}", entry.name);
-                for other in roles[place + 1..].iter().filter(|other| other.2 == one.2) {
+                for other in roles[index + 1..].iter().filter(|other| other.2 == one.2) {
                     assert!(one.1 + 3.0 <= other.0, "{}: {one:?} and {other:?}", entry.name);
                 }
             }
@@ -80,8 +80,8 @@ fn on_a_phone_every_lane_has_a_name_even_a_long_one() {
     let names: Vec<_> = heads.filter(|shape| is(shape, "head-name")).filter_map(level).collect();
     let whole: Vec<&str> = names.iter().map(|name| name.3).collect();
     assert_eq!(whole, ["x SF", "Madrid", "x Madrid", "WW WW", "y M", "c1"]);
-    for (place, one) in names.iter().enumerate() {
-        for other in names[place + 1..].iter().filter(|other| (other.2 - one.2).abs() < 12.0) {
+    for (index, one) in names.iter().enumerate() {
+        for other in names[index + 1..].iter().filter(|other| (other.2 - one.2).abs() < 12.0) {
             assert!(one.1 + 3.0 <= other.0, "{one:?} and {other:?}");
         }
     }

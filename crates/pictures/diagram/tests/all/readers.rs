@@ -109,8 +109,8 @@ fn the_same_words_do_not_stand_on_top_of_each_other() {
         let (_, scene) = at_end_of(&*session, View::default(), Ns::s(10));
         let labels: Vec<_> =
             layer(&scene, "labels").filter(|shape| is(shape, "label")).filter_map(level).collect();
-        for (place, one) in labels.iter().enumerate() {
-            for other in labels[place + 1..].iter().filter(|other| other.3 == one.3) {
+        for (index, one) in labels.iter().enumerate() {
+            for other in labels[index + 1..].iter().filter(|other| other.3 == one.3) {
                 let is_beside = one.0 < other.1 && other.0 < one.1;
                 assert!(!is_beside || (one.2 - other.2).abs() > 17.0, "{one:?} and {other:?}");
             }
@@ -161,8 +161,8 @@ fn long_sweep_numbers_on_the_axis_do_not_run_into_each_other() {
                 let (_, scene) = at_end_of(&*session, view, Ns::s(60));
                 let words = layer(&scene, "axis").chain(layer(&scene, "breaks")).filter_map(level);
                 let words: Vec<_> = words.collect();
-                for (place, one) in words.iter().enumerate() {
-                    for other in &words[place + 1..] {
+                for (index, one) in words.iter().enumerate() {
+                    for other in &words[index + 1..] {
                         let is_apart = match flow {
                             Flow::LeftToRight => one.1 + 3.0 < other.0 || other.1 + 3.0 < one.0,
                             Flow::TopToBottom => (one.2 - other.2).abs() > 12.0,
@@ -345,12 +345,15 @@ fn long_sweep_a_new_role_is_never_told_by_a_number_alone() {
                         panic!("a word by an event: {shape:?}");
                     };
                     let statuses = &session.trace().lane(id.node).expect("a lane").statuses;
-                    let place =
+                    let position =
                         statuses.iter().position(|(index, _)| *index == id.index).expect("it changes");
-                    let role = |place: usize| statuses[place].1.map(|status| status.role);
-                    let after = role(place).expect("it has a role");
+                    let role = |position: usize| statuses[position].1.map(|status| status.role);
+                    let after = role(position).expect("it has a role");
                     let is_told = content.get(..3) == after.get(..3);
-                    assert!(is_told || role(place - 1) == Some(after), "{title}, {flow:?}: {id} {content}");
+                    assert!(
+                        is_told || role(position - 1) == Some(after),
+                        "{title}, {flow:?}: {id} {content}"
+                    );
                 }
             }
         }

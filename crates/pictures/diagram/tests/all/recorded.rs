@@ -39,10 +39,10 @@ fn an_error_line_is_found_marked_and_never_folded() {
 
 #[test]
 fn a_log_has_a_first_error_and_a_densest_exchange() {
-    let event = |place: u32| LoggedEvent {
-        lane: place % 2,
+    let event = |index: u32| LoggedEvent {
+        lane: index % 2,
         at: None,
-        words: if place == 70 { "ERROR" } else { "x" },
+        words: if index == 70 { "ERROR" } else { "x" },
     };
     let events: Vec<LoggedEvent<'_>> = (0..100).map(event).collect();
     let messages = [(2, 3), (40, 41), (43, 44), (50, 51), (90, 91)];
@@ -90,7 +90,7 @@ fn a_span_is_named_once_and_no_label_lies_on_a_strip() {
 
 #[test]
 fn on_a_phone_numbered_hosts_stay_distinct_and_the_axis_has_only_numbers() {
-    let lines: Vec<String> = (0..24).map(|place| format!("kv-node-{}0: x", place % 8 + 1)).collect();
+    let lines: Vec<String> = (0..24).map(|index| format!("kv-node-{}0: x", index % 8 + 1)).collect();
     let log = log(&lines.iter().map(String::as_str).collect::<Vec<_>>(), &[]);
     let scene = scene(&*log, &View { flow: Flow::TopToBottom, ..View::default() }, 390.0);
     let texts = |class| {

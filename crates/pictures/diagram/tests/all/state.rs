@@ -208,7 +208,7 @@ fn no_picture_leaves_its_tail_or_covers_another_at_any_moment() {
                 let now = Key::end_of(Ns(session.trace().reached().0 / 144 * step * step));
                 let layer = layout.state(&*session, now, (0.0, f64::INFINITY)).unwrap();
                 let all = written(&layer.shapes);
-                for (place, one) in all.iter().enumerate() {
+                for (index, one) in all.iter().enumerate() {
                     let what = format!("{} {flow:?} at {}: {one:?}", session.scenario().protocol, now.at);
                     assert!(one.2 <= right && one.3 <= bottom, "{what}");
                     if let Some(start) = one.0.strip_suffix('…') {
@@ -222,7 +222,7 @@ fn no_picture_leaves_its_tail_or_covers_another_at_any_moment() {
                     let covers = |other: &&(&str, f64, f64, f64)| {
                         one.1 < other.2 - 0.2 && other.1 < one.2 - 0.2 && (one.3 - other.3).abs() < 12.0
                     };
-                    assert_eq!(all[..place].iter().find(covers), None, "{what}");
+                    assert_eq!(all[..index].iter().find(covers), None, "{what}");
                 }
             }
         }

@@ -4,11 +4,11 @@ use lightcone_diagram::{Flow, Geometry, Shape};
 
 /// A history of `count` operations in which the clients take turns. Each operation overlaps the previous one.
 fn turns(clients: u32, count: u32) -> Calls {
-    let call = |place: u32| Call {
-        client: place % clients,
-        began: if place == 0 { 0 } else { 2 * place - 1 },
-        ended: Some(if place + 1 == count { 2 * count - 1 } else { 2 * place + 2 }),
-        words: format!("write x {place}"),
+    let call = |index: u32| Call {
+        client: index % clients,
+        began: if index == 0 { 0 } else { 2 * index - 1 },
+        ended: Some(if index + 1 == count { 2 * count - 1 } else { 2 * index + 2 }),
+        words: format!("write x {index}"),
         fate: Fate::Ok,
     };
     let names = (0..clients).map(|client| client.to_string()).collect();
@@ -86,7 +86,7 @@ fn contradiction(flow: Flow) -> (Vec<Shape>, Extent, Extent) {
         edges: vec![edge(0, 1, "rt"), edge(1, 0, "wr x")],
         points: Vec::new(),
     };
-    let bar = |place: u32| [one, other].get(place as usize).copied();
+    let bar = |index: u32| [one, other].get(index as usize).copied();
     let surface = Surface { flow, text_px: 12.0, size: (800.0, 600.0), window: (0.0, 800.0) };
     (witness(&told, &bar, &surface), one, other)
 }

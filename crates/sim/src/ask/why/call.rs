@@ -294,10 +294,10 @@ impl Inquiry<'_> {
             .rfind(|it| it.topic == topic && it.role == Role::End)
             .map(|it| EventId { index: it.event, ..taken });
         let void = end.and_then(|end| {
-            let place = headlines_at(self.trace, end)
+            let position = headlines_at(self.trace, end)
                 .iter()
                 .position(|it| it.topic == topic && it.role == Role::End)?;
-            Some(self.named(self.session.simulation().phrases(end).get(place)?.title()))
+            Some(self.named(self.session.simulation().phrases(end).get(position)?.title()))
         });
 
         answer.events.extend(end);

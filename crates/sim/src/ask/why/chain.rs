@@ -152,7 +152,7 @@ impl Inquiry<'_> {
         let lead = episode.lead();
         let evidence = match lead.kind {
             Kind::Stall { .. } | Kind::Answer(_) => return None,
-            Kind::Violation(place) => &self.trace.violations()[place].evidence[..],
+            Kind::Violation(index) => &self.trace.violations()[index].evidence[..],
             _ => &[],
         };
         let (effect, (timeout, silences)) = [lead.event]

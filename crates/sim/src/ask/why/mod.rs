@@ -158,8 +158,8 @@ impl<'a> Inquiry<'a> {
                     Some(if self.now > episode.end() { then.dated(answer) } else { answer })
                 })
             }
-            Kind::Observed { place, .. } => Some(then.observed(&self.trace.observed[place])),
-            Kind::Violation(place) => Some(then.violation(&self.trace.violations()[place])),
+            Kind::Observed { index, .. } => Some(then.observed(&self.trace.observed[index])),
+            Kind::Violation(index) => Some(then.violation(&self.trace.violations()[index])),
             Kind::Answer(call) => self.call(self.record_of(call)?),
             Kind::Declared(_) | Kind::Leads | Kind::StepsDown => None,
         };

@@ -262,13 +262,13 @@ impl Inquiry<'_> {
             .filter(|it| self.stage(it) == Stage::RequestCut)
             .filter_map(|it| Some(it.request?.id.node))
             .collect();
-        let clause = |(place, group): (usize, &[(Stage, NodeId)])| {
+        let clause = |(index, group): (usize, &[(Stage, NodeId)])| {
             let nodes: Vec<NodeId> = group.iter().map(|&(_, node)| node).collect();
             let mut clause = match group[0].0 {
                 Stage::RequestCut if senders.len() > 1 => "some messages to @ met a cut link".to_owned(),
                 stage => stage.clauses()?[usize::from(nodes.len() > 1)].to_owned(),
             };
-            if place == 0 {
+            if index == 0 {
                 clause[..1].make_ascii_uppercase();
             }
             Some(clause.replace('@', &self.names(&nodes)))

@@ -55,7 +55,7 @@ impl<K, V> Map<K, V> {
 impl<K: Ord, V> Map<K, V> {
     /// Returns the key's index, or its insertion point as `Err`. Hand-written because it is instantiated for each map
     /// type, and compiles to a third of the size of the standard binary search.
-    fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
+    fn index_of<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
     {
@@ -84,8 +84,8 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        match self.place(key) {
-            Ok(place) => Some(&self.items[place].1),
+        match self.index_of(key) {
+            Ok(index) => Some(&self.items[index].1),
             Err(_) => None,
         }
     }
@@ -94,8 +94,8 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        match self.place(key) {
-            Ok(place) => Some(&mut self.items[place].1),
+        match self.index_of(key) {
+            Ok(index) => Some(&mut self.items[index].1),
             Err(_) => None,
         }
     }
@@ -104,25 +104,25 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.place(key).is_ok()
+        self.index_of(key).is_ok()
     }
 
     pub fn get_or_insert(&mut self, key: K, value: V) -> &mut V {
-        let place = match self.place(&key) {
-            Ok(place) => place,
-            Err(place) => {
-                self.items.insert(place, (key, value));
-                place
+        let index = match self.index_of(&key) {
+            Ok(index) => index,
+            Err(index) => {
+                self.items.insert(index, (key, value));
+                index
             }
         };
-        &mut self.items[place].1
+        &mut self.items[index].1
     }
 
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        match self.place(&key) {
-            Ok(place) => Some(std::mem::replace(&mut self.items[place].1, value)),
-            Err(place) => {
-                self.items.insert(place, (key, value));
+        match self.index_of(&key) {
+            Ok(index) => Some(std::mem::replace(&mut self.items[index].1, value)),
+            Err(index) => {
+                self.items.insert(index, (key, value));
                 None
             }
         }
@@ -132,15 +132,15 @@ impl<K: Ord, V> Map<K, V> {
     where
         K: Borrow<Q>,
     {
-        match self.place(key) {
-            Ok(place) => Some(self.items.remove(place).1),
+        match self.index_of(key) {
+            Ok(index) => Some(self.items.remove(index).1),
             Err(_) => None,
         }
     }
 
     pub fn range(&self, range: impl RangeBounds<K>) -> Pairs<'_, K, V> {
         // Returns the key's index or insertion point, and 1 if the key is present.
-        let bound = |key: &K| self.place(key).map_or_else(|place| (place, 0), |place| (place, 1));
+        let bound = |key: &K| self.index_of(key).map_or_else(|index| (index, 0), |index| (index, 1));
         let from = match range.start_bound() {
             Bound::Included(first) => bound(first).0,
             Bound::Excluded(before) => bound(before).0 + bound(before).1,

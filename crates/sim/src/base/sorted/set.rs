@@ -32,7 +32,7 @@ impl<T> Set<T> {
 }
 
 impl<T: Ord> Set<T> {
-    fn place<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
+    fn index_of<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
     where
         T: Borrow<Q>,
     {
@@ -60,27 +60,27 @@ impl<T: Ord> Set<T> {
     where
         T: Borrow<Q>,
     {
-        self.place(item).is_ok()
+        self.index_of(item).is_ok()
     }
 
     /// Returns whether the item is new.
     pub fn insert(&mut self, item: T) -> bool {
-        let place = self.place(&item);
-        if let Err(place) = place {
-            self.items.insert(place, item);
+        let index = self.index_of(&item);
+        if let Err(index) = index {
+            self.items.insert(index, item);
         }
-        place.is_err()
+        index.is_err()
     }
 
     pub fn remove<Q: Ord + ?Sized>(&mut self, item: &Q) -> bool
     where
         T: Borrow<Q>,
     {
-        let place = self.place(item);
-        if let Ok(place) = place {
-            self.items.remove(place);
+        let index = self.index_of(item);
+        if let Ok(index) = index {
+            self.items.remove(index);
         }
-        place.is_ok()
+        index.is_ok()
     }
 
     pub fn is_subset(&self, other: &Set<T>) -> bool {

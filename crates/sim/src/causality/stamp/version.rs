@@ -103,8 +103,8 @@ impl<K: Ord + Copy> FromIterator<Dot<K>> for VersionVector<K> {
 impl<K: Ord + Copy + fmt::Display> fmt::Display for VersionVector<K> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("{")?;
-        for (place, (by, count)) in self.iter().enumerate() {
-            write!(f, "{}{}", if place == 0 { "" } else { ", " }, Dot { by, count })?;
+        for (index, (by, count)) in self.iter().enumerate() {
+            write!(f, "{}{}", if index == 0 { "" } else { ", " }, Dot { by, count })?;
         }
         f.write_str("}")
     }

@@ -52,8 +52,8 @@ impl Untraced {
     }
 
     fn environment(&mut self, key: Key, node: NodeId, index: usize, watch: &mut Watch<'_>) {
-        let place = (key.instant(), node, EntryId(key.id()[0]));
-        let Some(&kind) = self.plan.environment.get(&place) else { return };
+        let position = (key.instant(), node, EntryId(key.id()[0]));
+        let Some(&kind) = self.plan.environment.get(&position) else { return };
         if !kind.applies(self.nodes[index].is_up, self.nodes[index].is_paused) {
             return;
         }
@@ -70,7 +70,7 @@ impl Untraced {
             EventKind::Pause => (live.is_paused, live.busy) = (true, live.busy - key.at),
             EventKind::Resume => self.resume(key, node, index),
             EventKind::Slow | EventKind::Quick => {
-                live.step = self.plan.steps.get(&place).copied().unwrap_or_default();
+                live.step = self.plan.steps.get(&position).copied().unwrap_or_default();
             }
             _ => {}
         }
@@ -94,8 +94,8 @@ impl Untraced {
         if rest > Ns::ZERO {
             return self.be_busy(key, node, index, rest);
         }
-        for ((waiting, slot), place) in live.backlog.drain(..).zip(1..) {
-            self.queue.push((waiting.moved((key.at + Ns(place), 0)), slot));
+        for ((waiting, slot), position) in live.backlog.drain(..).zip(1..) {
+            self.queue.push((waiting.moved((key.at + Ns(position), 0)), slot));
         }
     }
 
@@ -138,11 +138,11 @@ impl Untraced {
     }
 
     fn fire(&mut self, key: Key, node: NodeId, index: usize, watch: &mut Watch<'_>) {
-        let Some(place) = self.nodes[index].timer(key.id()[0]) else { return };
+        let Some(position) = self.nodes[index].timer(key.id()[0]) else { return };
         if self.must_wait((key, 0), index) {
             return;
         }
-        let (_, slot) = self.nodes[index].timers.remove(place);
+        let (_, slot) = self.nodes[index].timers.remove(position);
         self.timers.release(slot);
         self.activate(key, node, index, &Input::Timer { slot }, watch);
     }
@@ -175,12 +175,12 @@ impl Untraced {
                 Some((parse(&asked.text).ok()?, asked.node, OpOrigin::Script(&asked.text)))
             }
             OpSource::Workload(number) => {
-                let place = workload.which(self.chance, id.client, number)?;
+                let index = workload.which(self.chance, id.client, number)?;
                 let filled = || {
-                    crate::scenario::workload::fill(&workload.ops[place].op, self.chance, id.client, number)
+                    crate::scenario::workload::fill(&workload.ops[index].op, self.chance, id.client, number)
                 };
-                let op = self.constant_ops[place].clone().or_else(|| parse(&filled()).ok())?;
-                Some((op, None, OpOrigin::Workload(place)))
+                let op = self.constant_ops[index].clone().or_else(|| parse(&filled()).ok())?;
+                Some((op, None, OpOrigin::Workload(index)))
             }
         }
     }
@@ -237,8 +237,8 @@ impl Untraced {
     }
 
     fn carry_out(&mut self, key: Key, me: NodeId, index: usize, watch: &mut Watch<'_>) {
-        for place in 0..self.machine.ctx.effects.len() {
-            match self.machine.ctx.effects[place] {
+        for position in 0..self.machine.ctx.effects.len() {
+            match self.machine.ctx.effects[position] {
                 Effect::Send { to, msg } => self.send(key, me, index, to, msg),
                 Effect::SetTimer { timer, after } => {
                     let after = self.machine.stretched(&self.machine.ctx, timer, after);
@@ -262,8 +262,8 @@ impl Untraced {
         }
     }
 
-    fn send(&mut self, key: Key, me: NodeId, index: usize, to: NodeId, place: usize) {
-        let (live, msg) = (&mut self.nodes[index], self.machine.ctx.messages.at(place));
+    fn send(&mut self, key: Key, me: NodeId, index: usize, to: NodeId, position: usize) {
+        let (live, msg) = (&mut self.nodes[index], self.machine.ctx.messages.at(position));
         live.messages_sent += 1;
         let id = MsgId::new(me, live.messages_sent);
         let link = self.links.get(me, to);
@@ -288,21 +288,21 @@ impl Untraced {
         decided.copies.iter().for_each(|&(copy, ref record)| launch(MsgId { copy, ..id }, record));
     }
 
-    fn set_timer(&mut self, key: Key, me: NodeId, index: usize, place: usize, after: Ns) {
+    fn set_timer(&mut self, key: Key, me: NodeId, index: usize, position: usize, after: Ns) {
         let (live, clock) = (&mut self.nodes[index], &self.plan.clocks[index]);
         let deadline = clock.monotonic(key.at).saturating_add(after.0);
         let natural = (clock.reaches(deadline).max(key.at + Ns(1)), 0);
         live.timers_set += 1;
         let seq = live.timers_set;
-        live.timers.push((seq, self.timers.keep(self.machine.ctx.timers.at(place))));
+        live.timers.push((seq, self.timers.keep(self.machine.ctx.timers.at(position))));
         let due = self.plan.due(TimerId { node: me, seq }, key.instant(), natural, |_| {});
         if due != NEVER {
             self.queue.push((Key::timer(due, me, seq), 0));
         }
     }
 
-    fn unset(&mut self, index: usize, place: usize) {
-        let (timer, set) = (self.machine.ctx.timers.at(place), &mut self.nodes[index].timers);
+    fn unset(&mut self, index: usize, position: usize) {
+        let (timer, set) = (self.machine.ctx.timers.at(position), &mut self.nodes[index].timers);
         if let Some(found) = set.iter().position(|&(_, slot)| self.timers.values.is_at(slot as usize, timer))
         {
             self.timers.release(set.remove(found).1);

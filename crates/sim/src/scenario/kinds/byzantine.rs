@@ -3,12 +3,12 @@
 use serde_json::{Value, json};
 
 use super::{Byzantine, Kind, Offer, Target, Words, ending};
-use crate::{NodeId, Action};
-use crate::scenario::plan::Plan;
 use crate::network::rewrite::ByzantineSpan;
+use crate::scenario::plan::Plan;
 use crate::scenario::{Entry, How};
 use crate::trace::NEVER;
 use crate::validate::{BadScenario, bad};
+use crate::{Action, NodeId};
 
 declare! {
     /// The node's messages are changed as they leave. The node itself does not notice.

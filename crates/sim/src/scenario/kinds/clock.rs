@@ -3,10 +3,10 @@
 use serde_json::{Value, json};
 
 use super::{Clock, Kind, Target, Words};
-use crate::clock::Change;
-use crate::scenario::plan::Plan;
-use crate::scenario::Entry;
 use crate::Ns;
+use crate::clock::Change;
+use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 use crate::trace::EventKind;
 use crate::validate::{BadScenario, bad};
 

@@ -1,8 +1,8 @@
 //! Crashes and recovery.
 
 use super::{Amnesia, Crash, CrashInside, Kind, Recover, Target, Words};
-use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 use crate::trace::EventKind;
 
 declare! {

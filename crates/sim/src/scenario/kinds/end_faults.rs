@@ -1,8 +1,8 @@
 //! The end of a scenario's random faults.
 
 use super::{EndFaults, Kind, Target, Words};
-use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 
 declare! {
     /// Random faults end: none begins from here on, and those under way are over. Clocks stay as they were set.

@@ -2,8 +2,8 @@
 
 use super::{Cut, Heal, Kind, Partition, Target, Words, ending};
 use crate::NodeId;
-use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 
 declare! {
     /// One direction of one link is cut.

@@ -1,9 +1,9 @@
 //! Changes of the workload's pace: steps, ramps and bursts.
 
 use super::{Kind, Load, Target, Words, ending};
-use crate::scenario::plan::Plan;
-use crate::scenario::Entry;
 use crate::Ns;
+use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 use crate::scenario::workload::Change;
 
 declare! {

@@ -1,8 +1,8 @@
 //! Interventions on a single message in flight.
 
 use super::{Deliver, Drop, Duplicate, Hold, Kind, Release, Rewrite, Target, Words};
-use crate::scenario::plan::{Plan, TouchKind};
 use crate::scenario::Entry;
+use crate::scenario::plan::{Plan, TouchKind};
 
 declare! {
     /// A message on its way is lost.

@@ -1,8 +1,8 @@
 //! Scripted client operations.
 
 use super::{Kind, Op, Target, Words};
-use crate::scenario::plan::{Plan, ScriptedOp};
 use crate::scenario::Entry;
+use crate::scenario::plan::{Plan, ScriptedOp};
 
 declare! {
     /// A client calls an operation.

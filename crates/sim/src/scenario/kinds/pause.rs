@@ -2,8 +2,8 @@
 
 use super::{Kind, Pause, Resume, Target, Words};
 use crate::clock::Change;
-use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 use crate::trace::EventKind;
 
 declare! {

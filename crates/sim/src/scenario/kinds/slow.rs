@@ -1,10 +1,10 @@
 //! Slow nodes: each step takes time, and incoming events wait.
 
 use super::{Kind, Offer, Slow, Target, Words};
-use crate::{NodeId, Action, Ns};
-use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 use crate::trace::EventKind;
+use crate::{Action, NodeId, Ns};
 
 declare! {
     /// From here on the node takes so long for each of its steps; meanwhile all that comes to it waits.

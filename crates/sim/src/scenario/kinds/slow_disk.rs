@@ -2,10 +2,10 @@
 //! and the rest of the step.
 
 use super::{Kind, Offer, SlowDisk, Target, Words};
-use crate::{NodeId, Action, Ns};
 use crate::scenario::plan::Plan;
 use crate::scenario::{Entry, Latency};
 use crate::trace::EventKind;
+use crate::{Action, NodeId, Ns};
 
 declare! {
     /// From here on each write to the node's disk takes time. What follows the write in its step happens when it is done;

@@ -1,8 +1,8 @@
 //! Interventions on a single timer.
 
 use super::{Fire, Kind, Suppress, Target, Words};
-use crate::scenario::plan::{Plan, TouchKind};
 use crate::scenario::Entry;
+use crate::scenario::plan::{Plan, TouchKind};
 
 declare! {
     /// A timer fires at this entry's time.

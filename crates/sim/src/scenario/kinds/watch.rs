@@ -1,8 +1,8 @@
 //! Entries for inspecting a run: holding all messages and timers, and attaching notes to events.
 
 use super::{HoldAll, Kind, Note, Target, Words};
-use crate::scenario::plan::Plan;
 use crate::scenario::Entry;
+use crate::scenario::plan::Plan;
 
 declare! {
     /// From here on (or no longer) every message and timer waits for the person.

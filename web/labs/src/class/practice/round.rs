@@ -88,14 +88,14 @@ pub fn Asking(Props { progress }: &Props) -> Html {
 
 /// One mark for each question: right, wrong, skipped, open or ahead.
 fn marks(round: &Round) -> Html {
-    let mark = |(place, item): (usize, &Item)| {
+    let mark = |(index, item): (usize, &Item)| {
         let (class, sign) = match item.is_right {
             Some(true) => ("right", Some(Sign::Check)),
             Some(false) => ("wrong", Some(Sign::Cross)),
-            None if place < round.place => ("skipped", Some(Sign::Minus)),
+            None if index < round.place => ("skipped", Some(Sign::Minus)),
             None => ("", None),
         };
-        html! { <li class={classes!(class, (place == round.place).then_some("open"))}>{ sign.map(icon) }</li> }
+        html! { <li class={classes!(class, (index == round.place).then_some("open"))}>{ sign.map(icon) }</li> }
     };
     html! { <ol class="round-marks" aria-hidden="true">{ for round.items.iter().enumerate().map(mark) }</ol> }
 }
@@ -106,22 +106,22 @@ fn question(
     change: Callback<RoundAction>,
     progress: &UseReducerHandle<Progress>,
 ) -> Html {
-    let place = round.place;
-    let item = &round.items[place];
+    let index = round.place;
+    let item = &round.items[index];
 
     let is_answered = item.is_right.is_some();
     let label = match is_answered {
         false => "Skip",
-        true if place + 1 == round.items.len() => "See the score",
+        true if index + 1 == round.items.len() => "See the score",
         true => "Next question",
     };
-    let onclick = change.reform(move |_: MouseEvent| RoundAction::Leave(place));
+    let onclick = change.reform(move |_: MouseEvent| RoundAction::Leave(index));
     let button = html! { <button type="button" class={classes!("button", is_answered.then_some("strong"))} {onclick}>{ label }</button> };
 
-    let onsave = change.reform(move |drill| RoundAction::Save(place, drill));
+    let onsave = change.reform(move |drill| RoundAction::Save(index, drill));
     let progress = progress.dispatcher();
     let onattempt = Callback::from(move |attempt: Attempt| {
-        change.emit(RoundAction::Mark(place, attempt.is_right));
+        change.emit(RoundAction::Mark(index, attempt.is_right));
         progress.dispatch(ProgressAction::Attempt(attempt));
     });
     let saved = Some(item.drill.clone());

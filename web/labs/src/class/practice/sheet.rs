@@ -37,7 +37,7 @@ pub struct Props {
 #[component]
 pub fn QuestionSheet(props: &Props) -> Html {
     let Props { question, answers, is_marked, .. } = props;
-    let lacking = question.parts.iter().enumerate().find(|(place, _)| answer_at(answers, *place).is_empty());
+    let lacking = question.parts.iter().enumerate().find(|(index, _)| answer_at(answers, *index).is_empty());
     let refused = use_state_eq(|| None::<Vec<String>>);
     let hint = lacking.filter(|_| refused.as_ref() == Some(answers));
 
@@ -80,7 +80,7 @@ pub fn QuestionSheet(props: &Props) -> Html {
             </div>
             <div class="asked-parts">
                 <p class="asked-prompt">{ question.prompt }</p>
-                { for (0..question.parts.len()).map(|place| part(props, place)) }
+                { for (0..question.parts.len()).map(|index| part(props, index)) }
                 if !is_marked {
                     <div class="row">{ check }{ props.children.clone() }</div>
                     <p class="blank-hint" aria-live="polite">{ hint.map(|(_, part)| format!("“{}” has no answer yet.", part.label)) }</p>
@@ -94,8 +94,8 @@ pub fn QuestionSheet(props: &Props) -> Html {
     }
 }
 
-fn answer_at(answers: &[String], place: usize) -> &str {
-    answers.get(place).map_or("", String::as_str)
+fn answer_at(answers: &[String], index: usize) -> &str {
+    answers.get(index).map_or("", String::as_str)
 }
 
 fn row(Row { title, fields, log, is_hidden, .. }: &Row) -> Html {
@@ -124,15 +124,15 @@ fn entry(LogItem { index, epoch, text, .. }: &LogItem) -> Html {
     }
 }
 
-fn part(props: &Props, place: usize) -> Html {
-    let part = &props.question.parts[place];
-    let own = answer_at(&props.answers, place);
+fn part(props: &Props, index: usize) -> Html {
+    let part = &props.question.parts[index];
+    let own = answer_at(&props.answers, index);
 
     let mut answers = props.answers.clone();
     answers.resize(props.question.parts.len(), String::new());
     let set = props.onchange.reform(move |answer: String| {
         let mut answers = answers.clone();
-        answers[place] = answer;
+        answers[index] = answer;
         answers
     });
     let is_wrong = props.is_marked && !own.is_empty() && !part.accepts(own);

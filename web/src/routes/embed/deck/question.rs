@@ -32,8 +32,8 @@ pub fn Question(Props { beat }: &Props) -> Html {
         None => (None, ""),
         Some(Answer::Slip(advice)) => (None, advice),
         Some(Answer::Other) => (Some(false), question.otherwise()),
-        Some(Answer::Choice(place)) => {
-            (Some(right.get(*place) == Some(&true)), &question.choices[*place].because)
+        Some(Answer::Choice(index)) => {
+            (Some(right.get(*index) == Some(&true)), &question.choices[*index].because)
         }
     };
     let (class, verdict) = match is_right {

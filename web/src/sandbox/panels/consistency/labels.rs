@@ -27,8 +27,8 @@ pub fn operation(operation: &Operation) -> String {
 }
 
 /// Formats an operation with its client: `client 0: read x → 5`.
-pub fn whose(history: &History, place: u32) -> String {
-    let Some(one) = history.operations.get(place as usize) else { return String::new() };
+pub fn whose(history: &History, index: u32) -> String {
+    let Some(one) = history.operations.get(index as usize) else { return String::new() };
     let name = history.processes.get(one.process as usize).map_or("", |name| name.as_str());
     format!("{}: {}", client(name), operation(one))
 }
@@ -65,7 +65,7 @@ fn step(step: &Value) -> String {
     let Some(parts) = step.as_array() else { return value(step) };
     let is_read = parts.first().is_some_and(|f| f == "r" || f == "read");
     let shown_parts =
-        parts.iter().take(3).enumerate().filter(|(place, part)| *place < 2 || is_read || !part.is_null());
+        parts.iter().take(3).enumerate().filter(|(index, part)| *index < 2 || is_read || !part.is_null());
     shown_parts.map(|(_, part)| value(part)).collect::<Vec<_>>().join(" ")
 }
 

@@ -23,11 +23,11 @@ use crate::state::verdict::Chosen;
 /// the time axis.
 pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
     let operations = &chosen.observed.0.history.operations;
-    let ring = |place: u32| {
-        let one = operations.get(place as usize)?;
+    let ring = |index: u32| {
+        let one = operations.get(index as usize)?;
         // Matches the transaction names in the checker's explanations.
         let tag = if one.f == "txn" { format!("T{}", one.index) } else { String::new() };
-        Some(Ring { operation: place, tag, title: labels::whose(&chosen.observed.0.history, place) })
+        Some(Ring { operation: index, tag, title: labels::whose(&chosen.observed.0.history, index) })
     };
     match &*chosen.verdict {
         Verdict::Unknown(_) => Witness::default(),
@@ -83,8 +83,8 @@ fn effects(points: &[Point], along: Option<&dyn Fn(u32) -> Option<f64>>) -> Vec<
             let from = along(after)?;
             Some((from, along(after + 1).unwrap_or(from).max(from)))
         });
-        for (place, point) in together.iter().enumerate() {
-            let part = (place + 1) as f64 / (together.len() + 1) as f64;
+        for (index, point) in together.iter().enumerate() {
+            let part = (index + 1) as f64 / (together.len() + 1) as f64;
             effects.push(Effect {
                 operation: point.operation,
                 along: gap.map(|(from, to)| from + (to - from) * part),
@@ -147,12 +147,12 @@ pub fn Marks(props: &MarksProps) -> Html {
             last = moment.or(last);
             *moment = last;
         }
-        let witness = proof(chosen, &|place| moments.get(place as usize).copied().flatten());
+        let witness = proof(chosen, &|index| moments.get(index as usize).copied().flatten());
         (witness, bars)
     });
     let ids = &props.chosen.observed.0.ids;
     let (marks, bars) = &*marks;
-    let bar = |place: u32| bars.get(ids.get(place as usize)?).copied();
+    let bar = |index: u32| bars.get(ids.get(index as usize)?).copied();
     let (flow, text_px) = (layout.view().flow, layout.view().text_px);
     // Scroll the verdict's marks into view whenever the selected verdict, the text size or the flow changes.
     let (reached, gutter) = (reach(marks, &bar), layout.gutter());

@@ -41,7 +41,7 @@ fn explain_violation(chosen: &Chosen, evidence: &Evidence) -> Html {
     let edge = |edge: &Edge| {
         html! { <li><span class="saw-edge">{ label(edge.relation, edge.key.as_deref()) }</span><span>{ &edge.text }</span></li> }
     };
-    let one = |&place: &u32| html! { <li>{ labels::whose(&chosen.observed.0.history, place) }</li> };
+    let one = |&index: &u32| html! { <li>{ labels::whose(&chosen.observed.0.history, index) }</li> };
     html! {
         <>
             <p>{ labels::sentence(&evidence.text) }</p>

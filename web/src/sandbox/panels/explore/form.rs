@@ -50,7 +50,7 @@ pub fn fields(
         .into_iter()
         .map(|network| (network.name().into(), network_words(network).into()))
         .collect();
-    let number = |place: usize| number(form, place);
+    let number = |index: usize| number(form, index);
     html! {
         <>
             <p class="small">{ format!("{}, for {servers} servers.", form.describe_scope()) }</p>
@@ -128,14 +128,14 @@ fn field_value_inputs(
     }
 }
 
-fn number(form: &UseStateHandle<Form>, place: usize) -> Html {
-    let (name, hint, _) = NUMBERS[place];
-    let wrong = form.number(place).err();
+fn number(form: &UseStateHandle<Form>, index: usize) -> Html {
+    let (name, hint, _) = NUMBERS[index];
+    let wrong = form.number(index).err();
     let oninput = {
         let form = form.clone();
         Callback::from(move |event: InputEvent| {
             let mut new = (*form).clone();
-            new.numbers[place] = dom::written(&event);
+            new.numbers[index] = dom::written(&event);
             form.set(new);
         })
     };
@@ -143,7 +143,7 @@ fn number(form: &UseStateHandle<Form>, place: usize) -> Html {
         <div class="value-field" key={name}>
             <label class="value-row" title={hint}>
                 <span>{ name }</span>
-                <input type="text" inputmode="numeric" name={format!("explore {name}")} value={form.numbers[place].clone()} {oninput} aria-invalid={wrong.is_some().then_some("true")} />
+                <input type="text" inputmode="numeric" name={format!("explore {name}")} value={form.numbers[index].clone()} {oninput} aria-invalid={wrong.is_some().then_some("true")} />
             </label>
             <p class="wrong small" role="alert" hidden={wrong.is_none()}>{ wrong.unwrap_or_default() }</p>
         </div>

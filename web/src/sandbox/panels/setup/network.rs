@@ -172,18 +172,18 @@ fn bounds(form: &Form<'_>) -> Html {
 
 pub fn places(form: &Form<'_>) -> Html {
     let places = &form.scenario.network.places;
-    let pairs = (0..places.len()).flat_map(|place| (0..place).map(move |before| (before, place)));
-    let row = |(before, place): (usize, usize)| {
-        let present = places[place].away.get(before).copied().unwrap_or_default();
+    let pairs = (0..places.len()).flat_map(|index| (0..index).map(move |before| (before, index)));
+    let row = |(before, index): (usize, usize)| {
+        let present = places[index].away.get(before).copied().unwrap_or_default();
         let old = form.scenario.clone();
         let put = Rc::new(move |text: &str| {
             let (span, mut new) = (words::time(text)?, (*old).clone());
-            let away = &mut new.network.places[place].away;
+            let away = &mut new.network.places[index].away;
             away.resize(away.len().max(before + 1), Ns::ZERO);
             away[before] = span;
             Ok(new)
         });
-        let label = format!("{} to {}", places[before].name, places[place].name);
+        let label = format!("{} to {}", places[before].name, places[index].name);
         let hint = "one way, added to the usual latency";
         let row = Row { name: "away".into(), label: label.clone(), hint, text: present.to_string(), put };
         html! { <key={label}>{ row.html(form) }</> }
@@ -309,7 +309,7 @@ fn fault(
     hint: &'static str,
 ) -> Html {
     let of = move |new: &Scenario| new.faults.iter().position(|fault| fault.what == what);
-    let present = of(form.scenario).map(|place| &form.scenario.faults[place]);
+    let present = of(form.scenario).map(|index| &form.scenario.faults[index]);
     let every = present.map_or_else(|| "never".to_owned(), |fault| fault.every.to_string());
     let rate = form.row(often, hint, every, move |new, text| {
         let every = match text.trim() {
@@ -319,9 +319,9 @@ fn fault(
             }
         };
         match (every, of(new)) {
-            (None, Some(place)) => new.remove_fault(place),
+            (None, Some(index)) => new.remove_fault(index),
             (None, None) => {}
-            (Some(every), Some(place)) => new.faults[place].every = every,
+            (Some(every), Some(index)) => new.faults[index].every = every,
             (Some(every), None) => {
                 let step = if what == RandomFaultKind::Slow { Ns::ms(20) } else { Ns::ZERO };
                 new.faults.push(Fault { what, every, min: Ns::ms(50), max: Some(Ns::ms(500)), step });
@@ -336,8 +336,8 @@ fn fault(
                 "" | "ever" => None,
                 time => Some(words::time(time)?),
             };
-            if let Some(place) = of(new) {
-                let fault = &mut new.faults[place];
+            if let Some(index) = of(new) {
+                let fault = &mut new.faults[index];
                 (fault.max, fault.min) = (max, fault.min.min(max.unwrap_or(fault.min)));
             }
             Ok(())
@@ -350,8 +350,8 @@ fn fault(
             fault.step.to_string(),
             move |new, text| {
                 let step = words::time(text)?;
-                if let Some(place) = of(new) {
-                    new.faults[place].step = step;
+                if let Some(index) = of(new) {
+                    new.faults[index].step = step;
                 }
                 Ok(())
             },

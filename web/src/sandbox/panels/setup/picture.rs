@@ -49,10 +49,10 @@ pub fn picture(latency: &Latency) -> Html {
     let spread = Spread::of(latency);
     let most = f64::from(spread.counts.iter().copied().max().unwrap_or(1).max(1));
     let mut bars = String::new();
-    for (place, &count) in spread.counts.iter().enumerate().filter(|(_, count)| **count > 0) {
+    for (index, &count) in spread.counts.iter().enumerate().filter(|(_, count)| **count > 0) {
         // A minimum height keeps rare values visible.
         let high = (f64::from(count) / most * BARS.1).max(0.8);
-        let _ = write!(bars, "M{place} {:.1}v-{high:.1}h.9v{high:.1}z", BARS.1);
+        let _ = write!(bars, "M{index} {:.1}v-{high:.1}h.9v{high:.1}z", BARS.1);
     }
     let (median, p99) = (format_rounded_time(spread.median), format_rounded_time(spread.p99));
     let summary = if median == p99 {

@@ -93,8 +93,8 @@ fn Line(props: &LineProps) -> Html {
 fn coloured(text: &str) -> Vec<Pieces> {
     let (mut lines, mut done) = (vec![Vec::new()], 0);
     let mut add = |range: Range<usize>, class| {
-        for (place, part) in text[range].split('\n').enumerate() {
-            lines.extend((place > 0).then(Vec::new));
+        for (index, part) in text[range].split('\n').enumerate() {
+            lines.extend((index > 0).then(Vec::new));
             lines
                 .last_mut()
                 .filter(|_| !part.is_empty())
@@ -136,7 +136,7 @@ fn indent(event: KeyboardEvent) {
     let units: Vec<u16> = field.value().encode_utf16().collect();
     let [start, end] = [field.selection_start(), field.selection_end()]
         .map(|at| (at.ok().flatten().unwrap_or(0) as usize).min(units.len()));
-    let line_start = units[..start].iter().rposition(|&unit| unit == 10).map_or(0, |place| place + 1);
+    let line_start = units[..start].iter().rposition(|&unit| unit == 10).map_or(0, |index| index + 1);
     let before = String::from_utf16_lossy(&units[line_start..start]);
     let has_lines = units[start..end].contains(&10);
     match event.key().as_str() {

@@ -113,14 +113,14 @@ const SECTIONS: &[Section] = &[
 fn Share(props: &ShareProps) -> Html {
     style::adopt_file("share.css");
     let chosen = use_state_eq(|| 0);
-    let choice = |(place, &(sign, word, _)): (usize, &Section)| {
+    let choice = |(index, &(sign, word, _)): (usize, &Section)| {
         let chosen = chosen.clone();
         let onclick = Callback::from({
             let chosen = chosen.setter();
-            move |_| chosen.set(place)
+            move |_| chosen.set(index)
         });
         html! {
-            <li key={word}>{ Button::new(sign, word, onclick).worded().class("quiet").pressed(*chosen == place).html() }</li>
+            <li key={word}>{ Button::new(sign, word, onclick).worded().class("quiet").pressed(*chosen == index).html() }</li>
         }
     };
     let (_, word, section) = SECTIONS[*chosen];

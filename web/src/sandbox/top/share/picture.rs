@@ -421,13 +421,13 @@ impl Saving {
         mut take: impl FnMut(usize, String) -> Result<(), JsValue>,
     ) -> Result<bool, JsValue> {
         let moments = self.laid.steps(&*self.run.session());
-        for (place, &now) in moments.iter().enumerate() {
-            self.status.set(format!("Picture {} of {}…", place + 1, moments.len()));
+        for (index, &now) in moments.iter().enumerate() {
+            self.status.set(format!("Picture {} of {}…", index + 1, moments.len()));
             TimeoutFuture::new(0).await;
             if self.wanted.upgrade().is_none() {
                 return Ok(false);
             }
-            take(place + 1, self.draw(now))?;
+            take(index + 1, self.draw(now))?;
         }
         self.status.set(String::new());
         Ok(true)
@@ -457,9 +457,9 @@ impl Saving {
         let text = |error: &dyn std::fmt::Display| JsValue::from(error.to_string());
         let mut film = Film::new(width, height, FRAMES_PER_S, &[&end[..], &middle].concat())
             .map_err(|error| text(&error))?;
-        for (place, &now) in moments.iter().enumerate().take(moments.len() - 1) {
-            if place.is_multiple_of(AT_ONCE) {
-                self.status.set(format!("Frame {} of {}…", place + 1, moments.len()));
+        for (index, &now) in moments.iter().enumerate().take(moments.len() - 1) {
+            if index.is_multiple_of(AT_ONCE) {
+                self.status.set(format!("Frame {} of {}…", index + 1, moments.len()));
                 TimeoutFuture::new(0).await;
             }
             if self.wanted.upgrade().is_none() {

@@ -81,7 +81,7 @@ impl Form {
         let is_synchronous = assumes_synchrony(&scenario.protocol);
         let timers = askable.and_then(|askable| askable.timers).map(|most| most.to_string());
         let calls = askable.map_or(0, |askable| askable.calls).to_string();
-        let of = |place: usize| match place {
+        let of = |index: usize| match index {
             0 => "2".to_owned(),
             TIMERS_INDEX => timers.clone().unwrap_or_default(),
             CALLS_INDEX => calls.clone(),
@@ -108,9 +108,9 @@ impl Form {
         }
     }
 
-    pub fn number(&self, place: usize) -> Result<Option<u64>, String> {
-        let (name, _, most) = NUMBERS[place];
-        let text = self.numbers[place].trim();
+    pub fn number(&self, index: usize) -> Result<Option<u64>, String> {
+        let (name, _, most) = NUMBERS[index];
+        let text = self.numbers[index].trim();
         if text.is_empty() {
             return Ok(None);
         }
@@ -123,8 +123,8 @@ impl Form {
         }
     }
 
-    fn small(&self, place: usize) -> Result<u8, String> {
-        Ok(self.number(place)?.unwrap_or(0) as u8)
+    fn small(&self, index: usize) -> Result<u8, String> {
+        Ok(self.number(index)?.unwrap_or(0) as u8)
     }
 
     /// Parses the form into a question. `now` is the playhead.
@@ -189,10 +189,10 @@ impl Form {
 
     /// Returns a smaller search that is more likely to finish, and a description of the reduction.
     pub fn smaller(&self) -> Option<(Form, &'static str)> {
-        let number = |place| self.number(place).ok().flatten();
-        let with = |place: usize, number: &str| {
+        let number = |index| self.number(index).ok().flatten();
+        let with = |index: usize, number: &str| {
             let mut form = self.clone();
-            form.numbers[place] = number.to_owned();
+            form.numbers[index] = number.to_owned();
             form
         };
         match (number(TIMERS_INDEX), number(CALLS_INDEX)) {

@@ -19,7 +19,7 @@ pub(crate) enum Place {
 
 impl Place {
     pub(crate) fn of(node: NodeId, config: &Config) -> Place {
-        match (config.place(node), config.successor(node)) {
+        match (config.index_of(node), config.successor(node)) {
             (None, _) => Place::Outside,
             (Some(0), None) => Place::Alone,
             (Some(0), Some(_)) => Place::Head,

@@ -43,10 +43,11 @@ impl LeaderCompleteness {
         let (node, term) = (seen.event.node, seen.stable.current_term);
         let log = &seen.stable.log;
         // Check only the last entry committed in an earlier term. Its digest covers all entries before it.
-        let below = |&place: &usize| self.committed.get(place).is_some_and(|committed| committed.term < term);
-        if let Some(place) = (0..self.committed.height()).rev().find(below)
-            && let Some(committed) = self.committed.get(place)
-            && let index = Index(place as u64 + 1)
+        let below =
+            |&position: &usize| self.committed.get(position).is_some_and(|committed| committed.term < term);
+        if let Some(position) = (0..self.committed.height()).rev().find(below)
+            && let Some(committed) = self.committed.get(position)
+            && let index = Index(position as u64 + 1)
             && log.differs_at(index, committed.digest)
             && self.told.insert((term, node))
         {

@@ -71,10 +71,10 @@ impl<T: Default> PerServer<T> {
     /// Returns the value for `node`, creating it if needed. Values are indexed by node number, and client and server
     /// numbers overlap, so use separate instances for clients and servers.
     fn of(&mut self, node: NodeId) -> &mut T {
-        let place = usize::from(node.number());
-        if place >= self.0.len() {
-            self.0.resize_with(place + 1, T::default);
+        let index = usize::from(node.number());
+        if index >= self.0.len() {
+            self.0.resize_with(index + 1, T::default);
         }
-        &mut self.0[place]
+        &mut self.0[index]
     }
 }

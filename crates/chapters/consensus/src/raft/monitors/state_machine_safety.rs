@@ -54,8 +54,8 @@ impl Monitor<Raft> for StateMachineSafety {
             let (Some(entry), Some(digest)) = (log.get(Index(index)), log.digest_at(Index(index))) else {
                 return;
             };
-            let place = (index - 1) as usize;
-            let Some(first) = self.applied.get(place) else {
+            let position = (index - 1) as usize;
+            let Some(first) = self.applied.get(position) else {
                 self.applied.push(Applied { digest, entry: entry.clone(), node, event: seen.event });
                 continue;
             };

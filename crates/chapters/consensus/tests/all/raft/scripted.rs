@@ -293,8 +293,8 @@ fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Opti
     let script = fs::read_to_string(file).expect("a script is text");
     let mut commands = commands(&script);
     if !end.is_empty() {
-        let place = commands.iter().rposition(|command| command.words.join(" ") == end);
-        commands.truncate(place.expect("the script has this command"));
+        let position = commands.iter().rposition(|command| command.words.join(" ") == end);
+        commands.truncate(position.expect("the script has this command"));
     }
     let index =
         commands.iter().flat_map(|command| &command.words).find_map(|word| word.strip_prefix("index="));
@@ -337,13 +337,13 @@ fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Opti
     };
     assert_eq!(follower.later.iter().filter(missing).count(), 0, "{name}: {:?}", follower.later);
     for deeds in said.values_mut() {
-        let is_won = |place: usize, deed: &String| {
-            follower.cluster.scenario.params["members"] == 1 && deed == "candidate 1" && place == 0
+        let is_won = |position: usize, deed: &String| {
+            follower.cluster.scenario.params["members"] == 1 && deed == "candidate 1" && position == 0
         };
         *deeds = deeds
             .iter()
             .enumerate()
-            .filter(|(place, deed)| !is_won(*place, deed))
+            .filter(|(position, deed)| !is_won(*position, deed))
             .map(|(_, deed)| deed.clone())
             .collect();
     }

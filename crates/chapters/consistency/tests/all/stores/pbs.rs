@@ -244,11 +244,11 @@ fn fitted(share: f64, (least, alpha): (f64, f64), rate: f64) -> Latency {
         let pareto = if ms <= least { 0.0 } else { 1.0 - (least / ms).powf(alpha) };
         share * pareto + (1.0 - share) * (1.0 - (-rate * ms).exp())
     };
-    let quantile = |place: u32| {
+    let quantile = |index: u32| {
         let (mut low, mut high) = (0.0, 1e6);
         for _ in 0..80 {
             let middle = (low + high) / 2.0;
-            if below(middle) < (f64::from(place) + 0.5) / 1_000.0 { low = middle } else { high = middle }
+            if below(middle) < (f64::from(index) + 0.5) / 1_000.0 { low = middle } else { high = middle }
         }
         Ns((high * 1e6) as u64)
     };

@@ -136,8 +136,8 @@ impl Names<'_> {
 
 fn readings<'a>(students: &'a [Student], name: &str) -> Vec<Reading<'a>> {
     let words: Vec<&str> = name.split('_').collect();
-    let Some((place, first)) =
-        (1..words.len()).find_map(|place| Some((place, reading_at(students, &words, place)?)))
+    let Some((index, first)) =
+        (1..words.len()).find_map(|index| Some((index, reading_at(students, &words, index)?)))
     else {
         return Vec::new();
     };
@@ -145,21 +145,21 @@ fn readings<'a>(students: &'a [Student], name: &str) -> Vec<Reading<'a>> {
     match first.name.strip_suffix("_question") {
         Some(owner) if owner.ends_with(|c: char| c.is_ascii_digit()) => vec![quiz_reading(students, owner)],
         _ if first.is_late => vec![first],
-        _ => [first].into_iter().chain(reading_at(students, &words, place + 1)).collect(),
+        _ => [first].into_iter().chain(reading_at(students, &words, index + 1)).collect(),
     }
 }
 
-fn reading_at<'a>(students: &'a [Student], words: &[&str], place: usize) -> Option<Reading<'a>> {
+fn reading_at<'a>(students: &'a [Student], words: &[&str], index: usize) -> Option<Reading<'a>> {
     let number = |word: &str| word.parse::<u64>().ok().filter(|number| number.to_string() == word);
-    let id = number(words.get(place)?)?;
-    let attachment = match words[place + 1..] {
+    let id = number(words.get(index)?)?;
+    let attachment = match words[index + 1..] {
         ["text.html" | "link.html"] => None,
         [attachment, _, ..] => Some(number(attachment)?),
         _ => return None,
     };
 
-    let is_late = place > 1 && words[place - 1].eq_ignore_ascii_case("late");
-    let name = words[..place - usize::from(is_late)].join("_");
+    let is_late = index > 1 && words[index - 1].eq_ignore_ascii_case("late");
+    let name = words[..index - usize::from(is_late)].join("_");
     Some(Reading { name, id, attachment, is_late, student: roster::find(students, id) })
 }
 

@@ -11,15 +11,15 @@ pub(super) fn print(grader: &Grader, class: &Class, out: &mut dyn Write) -> io::
     print_marks(grader, class, out)?;
 
     let students = class.grades.rows.len();
-    for (place, item) in grader.items.iter().enumerate() {
+    for (index, item) in grader.items.iter().enumerate() {
         let worth = if grader.assignment.version > 1 {
             format!(", worth {}", grader.possible(item))
         } else {
             String::new()
         };
-        let solved = class.grades.solved(place);
-        writeln!(out, "{:>3}  {} ({}{worth}): {solved} of {students} right", place + 1, item.title, item.id)?;
-        for (answer, count) in class.grades.common_mistakes(place) {
+        let solved = class.grades.solved(index);
+        writeln!(out, "{:>3}  {} ({}{worth}): {solved} of {students} right", index + 1, item.title, item.id)?;
+        for (answer, count) in class.grades.common_mistakes(index) {
             writeln!(out, "       {count} × {answer}")?;
         }
     }

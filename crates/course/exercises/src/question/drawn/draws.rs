@@ -53,10 +53,10 @@ fn distinct(words: &str, count: usize, is_ascending: bool, dice: &mut Dice) -> V
 /// Merges sequences of words, such as `a b / c d`, and keeps the order of each.
 fn interleaved(sequences: &str, dice: &mut Dice) -> String {
     let mut sequences = sequences.split('/').map(str::split_whitespace).collect_vec();
-    let turns = sequences.iter().enumerate().flat_map(|(place, words)| words.clone().map(move |_| place));
+    let turns = sequences.iter().enumerate().flat_map(|(index, words)| words.clone().map(move |_| index));
     let mut turns = turns.collect_vec();
     dice.shuffle(&mut turns);
-    turns.into_iter().filter_map(|place| sequences[place].next()).join(" ")
+    turns.into_iter().filter_map(|index| sequences[index].next()).join(" ")
 }
 
 /// The numbers of a range such as `1..9`, or else the text itself.

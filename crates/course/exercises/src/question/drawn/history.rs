@@ -52,8 +52,8 @@ fn verdict(run: &dyn Session, model: Model) -> Option<(bool, String, Marks)> {
     let question = Question { models: vec![model], ..Question::all(Data::RegisterMap) };
     let (_, verdict) = judge(&recorded.history, &question).ok()?.verdicts.pop()?;
 
-    let told = |place: u32| {
-        let operation = &recorded.history.operations[place as usize];
+    let told = |index: u32| {
+        let operation = &recorded.history.operations[index as usize];
         let value = operation.told.as_str().unwrap_or("nil");
         let key = operation.key.as_deref().unwrap_or_default();
         format!("{} {}s {key} = {value}", recorded.history.client(operation), operation.f)

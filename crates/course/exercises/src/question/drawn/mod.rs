@@ -103,8 +103,8 @@ impl Draw {
 
         let mut evidence = Vec::new();
         let mut parts = Vec::new();
-        for (place, template) in case.part.iter().enumerate() {
-            parts.push(self.part(place, template, &runs, &mut evidence)?);
+        for (index, template) in case.part.iter().enumerate() {
+            parts.push(self.part(index, template, &runs, &mut evidence)?);
         }
 
         let given = runs.given();
@@ -133,7 +133,7 @@ impl Draw {
     /// Makes a part, and adds the pictures that show why its answer is right.
     fn part(
         &self,
-        place: usize,
+        index: usize,
         template: &PartTemplate,
         runs: &Runs,
         evidence: &mut Vec<Evidence>,
@@ -150,7 +150,7 @@ impl Draw {
                 return Err(format!("“{answer}” is no answer to “{label}”"));
             }
             reasons.extend(finding.sentence.clone());
-            evidence.push(self.evidence(place, None, finding, runs)?);
+            evidence.push(self.evidence(index, None, finding, runs)?);
 
             let answered = self.with_choice(&answer);
             let also = template.also.iter().map(|other| answered.read(other, runs).map(|(text, _)| text));
@@ -166,7 +166,7 @@ impl Draw {
         let mut judged = Vec::new();
         let mut sentences = Vec::new();
         for choice in choices.iter().filter(|choice| *choice != NONE) {
-            let (is_right, sentence, picture) = self.try_choice(place, template, test, choice, runs)?;
+            let (is_right, sentence, picture) = self.try_choice(index, template, test, choice, runs)?;
             judged.push((choice.clone(), is_right));
             sentences.extend(sentence.map(|sentence| (is_right, sentence)));
             evidence.push(picture);

@@ -136,15 +136,15 @@ impl Schedule<'_> {
         self.0.iter().any(|step| step.transaction == transaction && step.action == Action::Abort)
     }
 
-    /// The places of an item's writes.
+    /// The indices of an item's writes.
     fn writes(&self, item: &str) -> impl DoubleEndedIterator<Item = usize> {
         self.0.iter().positions(move |step| step.action == Action::Write && step.item == item)
     }
 
-    /// The write that the read at `place` sees. `None` is the initial value.
-    fn source(&self, place: usize) -> Option<usize> {
-        let Step { item, value, .. } = self.0[place];
-        self.writes(item).rfind(|&write| write < place && (value.is_none() || self.0[write].value == value))
+    /// The write that the read at `index` sees. `None` is the initial value.
+    fn source(&self, index: usize) -> Option<usize> {
+        let Step { item, value, .. } = self.0[index];
+        self.writes(item).rfind(|&write| write < index && (value.is_none() || self.0[write].value == value))
     }
 
     /// An item's list, up to the write `last`. Earlier writes that are aborted leave no trace.
@@ -155,9 +155,9 @@ impl Schedule<'_> {
 
     fn accesses(&self, transaction: u16) -> Value {
         let own = self.0.iter().enumerate().filter(|(_, step)| step.transaction == transaction);
-        let access = |(place, step): (usize, &Step<'_>)| match step.action {
-            Action::Read => Some(json!(["r", step.item, self.list(step.item, self.source(place))])),
-            Action::Write => Some(json!(["append", step.item, place])),
+        let access = |(index, step): (usize, &Step<'_>)| match step.action {
+            Action::Read => Some(json!(["r", step.item, self.list(step.item, self.source(index))])),
+            Action::Write => Some(json!(["append", step.item, index])),
             Action::Commit | Action::Abort => None,
         };
         own.filter_map(access).collect()
@@ -175,13 +175,14 @@ impl Schedule<'_> {
 
         let numbers = order.map_or_else(|| self.transactions().collect(), <[u16]>::to_vec);
         let count = numbers.len() as u32;
-        let operation = |(place, number): (u32, u16)| {
+        let operation = |(position, number): (u32, u16)| {
             let is_serial = order.is_some() || number == 0;
-            let (began, ended) = if is_serial { (2 * place, 2 * place + 1) } else { (place, count + place) };
+            let (began, ended) =
+                if is_serial { (2 * position, 2 * position + 1) } else { (position, count + position) };
             let accesses = if number == 0 { last_reads.clone() } else { self.accesses(number) };
             Operation {
                 index: number.into(),
-                process: place,
+                process: position,
                 f: "txn".into(),
                 key: None,
                 asked: accesses.clone(),
@@ -193,7 +194,7 @@ impl Schedule<'_> {
         };
         let history = History {
             operations: (0..).zip(numbers.iter().copied().chain([0])).map(operation).collect(),
-            processes: (0..=count).map(|place| place.to_string().into()).collect(),
+            processes: (0..=count).map(|position| position.to_string().into()).collect(),
             times: vec![None; 2 * count as usize + 2],
         };
 
@@ -236,11 +237,11 @@ impl Schedule<'_> {
     /// The pairs of steps that order two transactions, apart from those that follow from others.
     fn conflicts(&self) -> Vec<(usize, usize)> {
         let mut pairs = Vec::new();
-        for (place, step) in self.0.iter().enumerate() {
-            let version = if step.action == Action::Read { self.source(place) } else { Some(place) };
-            pairs.extend(version.map(|write| (write, place)));
+        for (index, step) in self.0.iter().enumerate() {
+            let version = if step.action == Action::Read { self.source(index) } else { Some(index) };
+            pairs.extend(version.map(|write| (write, index)));
             pairs.extend(
-                self.writes(step.item).find(|&write| Some(write) > version).map(|next| (place, next)),
+                self.writes(step.item).find(|&write| Some(write) > version).map(|next| (index, next)),
             );
         }
         pairs.retain(|&(first, second)| self.0[first].transaction != self.0[second].transaction);
@@ -288,9 +289,9 @@ impl Schedule<'_> {
     }
 
     /// The step's event in the [sketch].
-    fn event(&self, place: usize) -> Target {
-        let transaction = self.0[place].transaction;
-        let index = self.0[..=place].iter().filter(|step| step.transaction == transaction).count() as u32;
+    fn event(&self, position: usize) -> Target {
+        let transaction = self.0[position].transaction;
+        let index = self.0[..=position].iter().filter(|step| step.transaction == transaction).count() as u32;
         Target::Event(EventId { node: NodeId::server(transaction - 1), index })
     }
 }

@@ -105,10 +105,10 @@ fn only_the_answer_of_a_broken_variant_leads_to_damage() {
             assert!(question.damage(&question.answers(), all()).is_none(), "{}", question.case);
 
             let mut damages = Vec::new();
-            for (place, part) in question.parts.iter().enumerate() {
+            for (index, part) in question.parts.iter().enumerate() {
                 for choice in &part.choices {
                     let mut answers = question.answers();
-                    answers[place].clone_from(choice);
+                    answers[index].clone_from(choice);
                     damages.extend(question.damage(&answers, all()));
                 }
             }

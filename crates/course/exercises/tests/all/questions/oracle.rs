@@ -60,9 +60,9 @@ pub fn raft(question: &Question) -> Key {
             answer = "reject";
             if is_current && (prev == 0 || log.get(prev - 1) == Some(&number(input, "prevLogTerm"))) {
                 answer = "success";
-                for (place, entry) in (prev..).zip(terms(input)) {
-                    if log.get(place) != Some(&entry) {
-                        log.truncate(place);
+                for (index, entry) in (prev..).zip(terms(input)) {
+                    if log.get(index) != Some(&entry) {
+                        log.truncate(index);
                         log.push(entry);
                     }
                 }
@@ -116,14 +116,14 @@ fn raft_judgement(rows: &[Row]) -> Key {
     let mut open = vec![logs.clone()];
     while let Some(logs) = open.pop() {
         for leader in logs.iter().filter(|log| wins(&logs, log)).chain(&sitting) {
-            safe.retain(|(place, term)| leader.get(*place) == Some(term));
+            safe.retain(|(index, term)| leader.get(*index) == Some(term));
             for follower in 0..logs.len() {
-                let Some(place) = (0..leader.len()).find(|&it| logs[follower].get(it) != leader.get(it))
+                let Some(index) = (0..leader.len()).find(|&it| logs[follower].get(it) != leader.get(it))
                 else {
                     continue;
                 };
                 let mut next = logs.clone();
-                next[follower] = leader[..=place].to_vec();
+                next[follower] = leader[..=index].to_vec();
                 next.sort();
                 open.extend(seen.insert(next.clone()).then_some(next));
             }
@@ -155,7 +155,7 @@ fn raft_judgement(rows: &[Row]) -> Key {
         ("Who can", rows.iter().filter(|row| wins(&logs, &terms(row))).map(|row| &row.title).join("; ")),
         (
             "Which entries",
-            safe.iter().map(|(place, term)| format!("entry {} (term {term})", place + 1)).join("; "),
+            safe.iter().map(|(index, term)| format!("entry {} (term {term})", index + 1)).join("; "),
         ),
     ]
 }

@@ -1,6 +1,6 @@
 //! The methods of arrays.
 
-use super::{argument, place_or_minus_one};
+use super::{argument, index_or_minus_one};
 use crate::js::heap::{DEEPEST, Heap};
 use crate::js::machine::Machine;
 use crate::js::operators::compare_texts;
@@ -12,15 +12,15 @@ impl Machine<'_> {
         let mut items = match (self.heap.kind(source), self.heap.field(source, "length")?.as_index()) {
             (Some(Kind::Object), Some(len)) => {
                 self.heap.burn(len)?;
-                (0..len).map(|place| self.heap.get(source, &Value::count(place))).collect::<Result<_>>()?
+                (0..len).map(|index| self.heap.get(source, &Value::count(index))).collect::<Result<_>>()?
             }
             (Some(Kind::Object), None) => {
                 return refuse("`Array.from` finds nothing in an object. Use `Object.values`");
             }
             _ => self.heap.spread(source)?,
         };
-        for (place, item) in items.iter_mut().enumerate().filter(|_| !convert.is(&Value::Undefined)) {
-            *item = self.call(convert, &[item.clone(), Value::count(place)])?;
+        for (index, item) in items.iter_mut().enumerate().filter(|_| !convert.is(&Value::Undefined)) {
+            *item = self.call(convert, &[item.clone(), Value::count(index)])?;
         }
         self.heap.array(items)
     }
@@ -49,21 +49,21 @@ impl Machine<'_> {
         }
     }
 
-    /// Calls `function` with the item at index `place`, as `forEach` does. Returns the item and the result.
-    fn visit(&mut self, array: usize, place: usize, function: &Value) -> Result<(Value, Value)> {
-        let item = self.heap.filled_item(array, place)?;
-        let result = self.call(function, &[item.clone(), Value::count(place), Value::Live(array)])?;
+    /// Calls `function` with the item at index `index`, as `forEach` does. Returns the item and the result.
+    fn visit(&mut self, array: usize, index: usize, function: &Value) -> Result<(Value, Value)> {
+        let item = self.heap.filled_item(array, index)?;
+        let result = self.call(function, &[item.clone(), Value::count(index), Value::Live(array)])?;
         Ok((item, result))
     }
 
     fn transform(&mut self, array: usize, name: &str, function: &Value) -> Result<Value> {
         let mut results = Vec::new();
-        for place in 0..self.heap.places(array) {
+        for index in 0..self.heap.places(array) {
             // The function may have shortened the array.
-            if place >= self.heap.places(array) && name != "map" {
+            if index >= self.heap.places(array) && name != "map" {
                 break;
             }
-            let (item, result) = self.visit(array, place, function)?;
+            let (item, result) = self.visit(array, index, function)?;
             match name {
                 "map" => results.push(result),
                 "filter" if self.is_match(name, function, &result)? => results.push(item),
@@ -77,10 +77,10 @@ impl Machine<'_> {
     fn search(&mut self, array: usize, name: &str, function: &Value) -> Result<Value> {
         let (len, mut found) = (self.heap.places(array), None);
         for step in 0..len {
-            let place = if name.starts_with("findLast") { len - 1 - step } else { step };
-            let (item, result) = self.visit(array, place, function)?;
+            let index = if name.starts_with("findLast") { len - 1 - step } else { step };
+            let (item, result) = self.visit(array, index, function)?;
             if self.is_match(name, function, &result)? != (name == "every") {
-                found = Some((place, item));
+                found = Some((index, item));
                 break;
             }
         }
@@ -88,18 +88,18 @@ impl Machine<'_> {
             "some" => Value::Bool(found.is_some()),
             "every" => Value::Bool(found.is_none()),
             "find" | "findLast" => found.map(|(_, item)| item).unwrap_or_default(),
-            _ => place_or_minus_one(found.map(|(place, _)| place)),
+            _ => index_or_minus_one(found.map(|(index, _)| index)),
         })
     }
 
     fn reduce(&mut self, array: usize, is_reversed: bool, arguments: &[Value]) -> Result<Value> {
         let (len, mut sum) = (self.heap.places(array), arguments.get(1).cloned());
         for step in 0..len {
-            let place = if is_reversed { len - 1 - step } else { step };
-            let item = self.heap.filled_item(array, place)?;
+            let index = if is_reversed { len - 1 - step } else { step };
+            let item = self.heap.filled_item(array, index)?;
             sum = Some(match sum {
                 Some(sum) => {
-                    self.call(argument(arguments, 0), &[sum, item, Value::count(place), Value::Live(array)])?
+                    self.call(argument(arguments, 0), &[sum, item, Value::count(index), Value::Live(array)])?
                 }
                 None => item,
             });
@@ -110,8 +110,8 @@ impl Machine<'_> {
     /// A stable insertion sort. The standard library's may panic if a program's comparison is inconsistent.
     fn sort(&mut self, array: usize, compare: &Value, is_in_place: bool) -> Result<Value> {
         let mut sorted: Vec<Value> = Vec::new();
-        for place in 0..self.heap.places(array) {
-            let item = self.heap.filled_item(array, place)?;
+        for index in 0..self.heap.places(array) {
+            let item = self.heap.filled_item(array, index)?;
             let (mut low, mut high) = (0, sorted.len());
             while low < high {
                 let middle = (low + high) / 2;
@@ -150,11 +150,11 @@ impl Machine<'_> {
 }
 
 impl Heap {
-    fn filled_item(&mut self, array: usize, place: usize) -> Result<Value> {
+    fn filled_item(&mut self, array: usize, index: usize) -> Result<Value> {
         self.burn(1)?;
-        let item = self.item(array, place)?;
+        let item = self.item(array, index)?;
         if item.is_hole() {
-            refuse(format!("place {place} of this array is empty. Give all places a value, as with `fill`"))
+            refuse(format!("index {index} of this array is empty. Give all indices a value, as with `fill`"))
         } else {
             Ok(item)
         }
@@ -179,7 +179,7 @@ impl Heap {
         let (len, removed) = (self.places(array), self.items(array, start..start + count)?);
         self.burn((len - start) / 4 + inserted.len())?;
         let items = &mut self.body_mut(array)?.items;
-        let later: Vec<Value> = (start + count..len).filter_map(|place| items.get(place).cloned()).collect();
+        let later: Vec<Value> = (start + count..len).filter_map(|index| items.get(index).cloned()).collect();
         items.truncate(start);
         inserted.iter().cloned().chain(later).for_each(|item| items.push(item));
         Ok(removed)
@@ -211,7 +211,7 @@ impl Heap {
                 let range = self.range(arguments.get(1..).unwrap_or_default(), len)?;
                 self.burn(range.len())?;
                 let items = &mut self.body_mut(array)?.items;
-                range.for_each(|place| items.set(place, argument(arguments, 0).clone()));
+                range.for_each(|index| items.set(index, argument(arguments, 0).clone()));
                 Value::Live(array)
             }
             "reverse" => {
@@ -229,8 +229,8 @@ impl Heap {
         let items = match name {
             "at" => {
                 return self
-                    .place_at(first, len)?
-                    .map_or(Ok(Value::Hole), |place| self.item(array, place))
+                    .index_at(first, len)?
+                    .map_or(Ok(Value::Hole), |index| self.item(array, index))
                     .map(|item| Some(item.or_undefined()));
             }
             "includes" | "indexOf" | "lastIndexOf" => return self.position(array, name, arguments).map(Some),
@@ -271,13 +271,13 @@ impl Heap {
         self.burn(len / 8 + len * wanted.weight())?;
         let (start, items) = (self.relative(argument(arguments, 1), 0, len)?, &self.body(array).items);
         let finds_holes = name == "includes" && wanted.is(&Value::Undefined);
-        let is_match = |place: &usize| {
+        let is_match = |index: &usize| {
             items
-                .get(*place)
+                .get(*index)
                 .is_some_and(|item| self.is_same(array, item, wanted) || (finds_holes && item.is_hole()))
         };
         let found =
             if name == "lastIndexOf" { (0..len).rfind(is_match) } else { (start..len).find(is_match) };
-        Ok(if name == "includes" { Value::Bool(found.is_some()) } else { place_or_minus_one(found) })
+        Ok(if name == "includes" { Value::Bool(found.is_some()) } else { index_or_minus_one(found) })
     }
 }

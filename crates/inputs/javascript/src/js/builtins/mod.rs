@@ -70,8 +70,8 @@ pub(super) fn instead_of(name: &str) -> Option<String> {
     Some(format!("`{name}` is not supported. {advice}"))
 }
 
-pub(super) fn argument(arguments: &[Value], place: usize) -> &Value {
-    arguments.get(place).unwrap_or(&Value::Undefined)
+pub(super) fn argument(arguments: &[Value], index: usize) -> &Value {
+    arguments.get(index).unwrap_or(&Value::Undefined)
 }
 
 impl Machine<'_> {
@@ -230,7 +230,7 @@ impl Machine<'_> {
         let key = self.heap.key(key)?;
         match (object, self.heap.kind(object), key.as_text().and_then(index_in)) {
             (&Value::Live(table), Some(Kind::Object), _) => Ok(self.heap.find(table, &key)?.is_some()),
-            (_, Some(Kind::Array), Some(place)) => self.heap.has(object, &Value::count(place)),
+            (_, Some(Kind::Array), Some(index)) => self.heap.has(object, &Value::count(index)),
             _ => refuse(format!("{} has no keys of its own", self.heap.type_name(object))),
         }
     }
@@ -309,21 +309,21 @@ impl Machine<'_> {
             }
             ("add", Kind::Set) => self.heap.add_member(table, key).map(|()| this)?,
             ("delete", _) => {
-                let place = self.heap.find(table, key)?;
-                Value::Bool(place.map(|place| self.heap.remove(table, place)).transpose()?.is_some())
+                let index = self.heap.find(table, key)?;
+                Value::Bool(index.map(|index| self.heap.remove(table, index)).transpose()?.is_some())
             }
             ("clear" | "forEach", _) => {
                 let function = self.callback(arguments)?;
-                let mut place = 0;
-                while let Some(member) = self.heap.key_at(table, place)? {
+                let mut index = 0;
+                while let Some(member) = self.heap.key_at(table, index)? {
                     self.heap.burn(1)?;
                     if name == "clear" && !member.is_hole() {
-                        self.heap.remove(table, place)?;
+                        self.heap.remove(table, index)?;
                     } else if !member.is_hole() {
-                        let item = self.heap.item(table, place)?;
+                        let item = self.heap.item(table, index)?;
                         self.call(&function, &[item, member, this.clone()])?;
                     }
-                    place += 1;
+                    index += 1;
                 }
                 Value::Undefined
             }
@@ -340,8 +340,8 @@ impl super::heap::Heap {
 
     /// Converts an argument to an index from 0 to `len`. A negative argument counts from the end.
     fn relative(&self, value: &Value, usual: usize, len: usize) -> Result<usize> {
-        let place = self.whole(value, usual as f64)?;
-        Ok((if place < 0.0 { place + len as f64 } else { place }).clamp(0.0, len as f64) as usize)
+        let index = self.whole(value, usual as f64)?;
+        Ok((if index < 0.0 { index + len as f64 } else { index }).clamp(0.0, len as f64) as usize)
     }
 
     /// The range of indices that `slice(start, end)` selects.
@@ -351,14 +351,14 @@ impl super::heap::Heap {
     }
 
     /// The index that `at(index)` reads, or `None` if it is out of range.
-    fn place_at(&self, index: &Value, len: usize) -> Result<Option<usize>> {
+    fn index_at(&self, index: &Value, len: usize) -> Result<Option<usize>> {
         let index = self.whole(index, 0.0)?;
         Ok(Value::Number(if index < 0.0 { index + len as f64 } else { index })
             .as_index()
-            .filter(|&place| place < len))
+            .filter(|&position| position < len))
     }
 }
 
-fn place_or_minus_one(place: Option<usize>) -> Value {
-    place.map_or(Value::Number(-1.0), Value::count)
+fn index_or_minus_one(index: Option<usize>) -> Value {
+    index.map_or(Value::Number(-1.0), Value::count)
 }

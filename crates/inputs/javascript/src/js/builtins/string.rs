@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{argument, place_or_minus_one};
+use super::{argument, index_or_minus_one};
 use crate::js::heap::Heap;
 use crate::js::stop::{Result, refuse};
 use crate::js::value::Value;
@@ -54,14 +54,14 @@ pub(super) fn method(heap: &mut Heap, text: &str, name: &str, arguments: &[Value
             substring(heap, text, start..len.min(start + count))
         }
         "at" => heap
-            .place_at(first, len)?
+            .index_at(first, len)?
             .map_or(Ok(Value::Undefined), |place| substring(heap, text, place..place + 1)),
         "charAt" | "charCodeAt" => {
             match Value::Number(heap.whole(first, 0.0)?).as_index().filter(|&place| place < len) {
                 Some(place) if name == "charAt" => substring(heap, text, place..place + 1),
                 Some(place) => Ok(Value::Number(text.encode_utf16().nth(place).unwrap_or_default().into())),
                 None if name == "charAt" => Ok(Value::text("")),
-                None => refuse("the string has no character at this place"),
+                None => refuse("the string has no character at this index"),
             }
         }
         "toUpperCase" => heap.text(&text.to_uppercase()),
@@ -125,7 +125,7 @@ fn search(heap: &mut Heap, text: &str, name: &str, arguments: &[Value]) -> Resul
     let [Value::Text(part)] = arguments else { return refuse(format!("`{name}` takes one string here")) };
     heap.burn((text.len() + part.len()) / 8)?;
     let (part, place) =
-        (part.as_str(), |byte: Option<usize>| place_or_minus_one(byte.map(|byte| length(&text[..byte]))));
+        (part.as_str(), |byte: Option<usize>| index_or_minus_one(byte.map(|byte| length(&text[..byte]))));
     Ok(match name {
         "includes" => Value::Bool(text.contains(part)),
         "startsWith" => Value::Bool(text.starts_with(part)),

@@ -122,10 +122,10 @@ impl Program {
 
 fn bracket_ends(source: &str, tokens: &[Token]) -> Vec<Option<usize>> {
     let (mut after, mut open) = (vec![None; tokens.len()], Vec::new());
-    for (place, token) in tokens.iter().enumerate().filter(|(_, token)| token.kind == TokenKind::Sign) {
+    for (index, token) in tokens.iter().enumerate().filter(|(_, token)| token.kind == TokenKind::Sign) {
         match &source[token.span.clone()] {
-            "(" | "[" | "{" => open.push(place),
-            ")" | "]" | "}" => open.pop().into_iter().for_each(|start| after[start] = Some(place + 1)),
+            "(" | "[" | "{" => open.push(index),
+            ")" | "]" | "}" => open.pop().into_iter().for_each(|start| after[start] = Some(index + 1)),
             _ => {}
         }
     }
@@ -138,9 +138,9 @@ impl<'a> Parser<'a> {
     }
 
     /// The text of a word or a sign; empty for other tokens.
-    fn text_at(&self, place: usize) -> &'a str {
+    fn text_at(&self, index: usize) -> &'a str {
         let token =
-            self.tokens.get(place).filter(|token| matches!(token.kind, TokenKind::Word | TokenKind::Sign));
+            self.tokens.get(index).filter(|token| matches!(token.kind, TokenKind::Word | TokenKind::Sign));
         token.map_or("", |token| &self.source[token.span.clone()])
     }
 
@@ -150,7 +150,7 @@ impl<'a> Parser<'a> {
 
     /// The word or sign after the brackets that open at the current token.
     fn after_brackets(&self) -> &'a str {
-        self.after[self.at].map_or("", |place| self.text_at(place))
+        self.after[self.at].map_or("", |index| self.text_at(index))
     }
 
     fn advance(&mut self) -> &'a str {
@@ -177,13 +177,13 @@ impl<'a> Parser<'a> {
             (TokenKind::Error(text), _) => self.error(text),
             (_, Some(advice)) if KEYWORDS.contains(&self.peek()) => self.error(advice),
             (TokenKind::End, _) => {
-                let is_open = |&place: &usize| {
-                    matches!(self.text_at(place), "(" | "[" | "{") && self.after[place].is_none()
+                let is_open = |&index: &usize| {
+                    matches!(self.text_at(index), "(" | "[" | "{") && self.after[index].is_none()
                 };
                 Err(match (0..self.at).rfind(is_open) {
-                    Some(place) => Problem {
-                        line: self.tokens[place].line,
-                        text: format!("this `{}` is never closed", self.text_at(place)),
+                    Some(index) => Problem {
+                        line: self.tokens[index].line,
+                        text: format!("this `{}` is never closed", self.text_at(index)),
                     },
                     None => Problem {
                         line: self.tokens[self.at.saturating_sub(1)].line,

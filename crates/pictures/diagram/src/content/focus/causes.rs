@@ -123,14 +123,14 @@ impl Search<'_> {
             invariant.eq_ignore_ascii_case(name) || is_named(invariant, &name.to_lowercase())
         };
         let (mut is_found, mut others) = (false, Vec::new());
-        for (place, violation) in self.trace.violations().iter().enumerate() {
+        for (index, violation) in self.trace.violations().iter().enumerate() {
             let at = self.time(violation.event);
             if !self.holds(at) || !name.is_empty() && !is_meant(violation.monitor) {
                 others.push(format!("`violation {}` at {at}", violation.monitor));
                 continue;
             }
             is_found = true;
-            self.marks.violations.insert(place);
+            self.marks.violations.insert(index);
             for &event in violation.evidence.iter().chain([&violation.event]) {
                 self.add_event(event);
                 self.trace.received_at(event).for_each(|id| self.add_message(id));

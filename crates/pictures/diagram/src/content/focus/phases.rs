@@ -24,7 +24,7 @@ impl Phase {
 /// The latest phase with a given label, which further messages may join.
 #[derive(Default)]
 struct OpenPhase {
-    place: usize,
+    index: usize,
     links: Set<(NodeId, NodeId)>,
     until: Ns,
 }
@@ -41,14 +41,14 @@ pub(crate) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId
         let link = (id.node, record.to);
         let is_again = last.links.contains(&link) && !id.is_copy();
         if last.links.is_empty() || is_again || record.sent.0 > last.until {
-            *last = OpenPhase { place: phases.len(), ..OpenPhase::default() };
+            *last = OpenPhase { index: phases.len(), ..OpenPhase::default() };
             phases.push(Phase { kind: content.kind, label: content.label, messages: Vec::new() });
         }
         // Replies to one broadcast can be sent up to a few message delays apart.
         let flight = if record.natural.0 == Ns::NEVER { 0 } else { record.natural.0.since(record.sent.0).0 };
         last.until = last.until.max(record.sent.0 + Ns(flight.saturating_mul(4)));
         last.links.insert(link);
-        phases[last.place].messages.push(id);
+        phases[last.index].messages.push(id);
     }
     phases
 }

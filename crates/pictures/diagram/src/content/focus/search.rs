@@ -134,8 +134,8 @@ impl<'a> Search<'a> {
     /// Whether the node's role or epoch changes at this event. The initial status does not count.
     pub fn changes_role(&self, id: EventId) -> bool {
         let statuses = self.trace.lane(id.node).map_or(&[][..], |lane| &lane.statuses);
-        let place = statuses.binary_search_by_key(&id.index, |&(from, _)| from);
-        place.is_ok_and(|place| place > 0 && statuses[place].1.is_some())
+        let index = statuses.binary_search_by_key(&id.index, |&(from, _)| from);
+        index.is_ok_and(|index| index > 0 && statuses[index].1.is_some())
     }
 
     pub fn reach(&mut self, at: Ns) {

@@ -78,8 +78,8 @@ impl Index {
             None => pattern::joined(session.trace(), &self.events, steps, &links),
         };
         let among = |steps: &[Vec<bool>]| {
-            let places = (0..self.events.len()).filter(|&place| steps.iter().any(|step| step[place]));
-            places.map(|place| self.events[place]).collect()
+            let places = (0..self.events.len()).filter(|&index| steps.iter().any(|step| step[index]));
+            places.map(|index| self.events[index]).collect()
         };
         Matches { events: among(&found), starts: among(&found[..1]) }
     }
@@ -125,9 +125,9 @@ impl Index {
     fn with_text(&self, text: &str) -> Vec<bool> {
         let mut has = vec![false; self.ends.len()];
         let (mut from, mut event) = (0, 0);
-        while let Some(place) = self.text.get(from..).and_then(|rest| rest.find(text)) {
-            let place = from + place;
-            event += self.ends[event..].partition_point(|&end| end <= place);
+        while let Some(index) = self.text.get(from..).and_then(|rest| rest.find(text)) {
+            let index = from + index;
+            event += self.ends[event..].partition_point(|&end| end <= index);
             let Some(&end) = self.ends.get(event) else { break };
             has[event] = true;
             from = end;

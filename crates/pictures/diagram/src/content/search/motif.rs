@@ -83,8 +83,8 @@ impl FromStr for Motif {
 
 impl fmt::Display for Motif {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, item) in self.0.iter().enumerate() {
-            write!(f, "{}{}", if place == 0 { "" } else { "," }, LANES[item.from])?;
+        for (index, item) in self.0.iter().enumerate() {
+            write!(f, "{}{}", if index == 0 { "" } else { "," }, LANES[item.from])?;
             if !item.is_local() {
                 write!(f, ">{}", LANES[item.to])?;
             }

@@ -49,11 +49,11 @@ impl Graph {
 
     /// The host's next (if `forward`) or previous event that sends or receives a message.
     fn next_with_message(&self, event: EventId, forward: bool) -> Option<EventId> {
-        let place = match forward {
+        let index = match forward {
             true => self.talkers.partition_point(|&other| other <= event),
             false => self.talkers.partition_point(|&other| other < event).checked_sub(1)?,
         };
-        self.talkers.get(place).copied().filter(|other| other.node == event.node)
+        self.talkers.get(index).copied().filter(|other| other.node == event.node)
     }
 
     fn is_local(&self, event: EventId) -> bool {
@@ -100,7 +100,7 @@ impl Matcher<'_> {
     }
 
     fn is_taken(&self, (from, to): Ends) -> bool {
-        self.graph.events.binary_search(&from).is_ok_and(|place| self.taken[place].contains(&to))
+        self.graph.events.binary_search(&from).is_ok_and(|index| self.taken[index].contains(&to))
     }
 
     /// The possible matches for `item`, given an already matched neighbour.
@@ -183,8 +183,8 @@ pub(super) fn occurrences(
         let own: Vec<EventId> = all.iter().flat_map(|&(from, to)| [from, to]).collect();
         if is_wanted(&own) {
             for (from, to) in all {
-                if let Ok(place) = graph.events.binary_search(&from) {
-                    matcher.taken[place].push(to);
+                if let Ok(index) = graph.events.binary_search(&from) {
+                    matcher.taken[index].push(to);
                 }
             }
             found.push(own);

@@ -15,19 +15,19 @@ pub(super) fn joined(
 ) -> Vec<Vec<bool>> {
     // The forward pass keeps events reachable from the previous step. The backward pass keeps those that reach the next
     // step.
-    for (place, link) in links.iter().enumerate() {
+    for (index, link) in links.iter().enumerate() {
         let after = match link {
-            Link::Message => joined_by_message(trace, events, &steps[place], &steps[place + 1]).1,
-            Link::Before => after(trace, events, &steps[place], &steps[place + 1]),
+            Link::Message => joined_by_message(trace, events, &steps[index], &steps[index + 1]).1,
+            Link::Before => after(trace, events, &steps[index], &steps[index + 1]),
         };
-        steps[place + 1] = after;
+        steps[index + 1] = after;
     }
-    for (place, link) in links.iter().enumerate().rev() {
+    for (index, link) in links.iter().enumerate().rev() {
         let before = match link {
-            Link::Message => joined_by_message(trace, events, &steps[place], &steps[place + 1]).0,
-            Link::Before => before(trace, events, &steps[place], &steps[place + 1]),
+            Link::Message => joined_by_message(trace, events, &steps[index], &steps[index + 1]).0,
+            Link::Before => before(trace, events, &steps[index], &steps[index + 1]),
         };
-        steps[place] = before;
+        steps[index] = before;
     }
     steps
 }
@@ -41,12 +41,12 @@ fn joined_by_message(
     to: &[bool],
 ) -> (Vec<bool>, Vec<bool>) {
     let (mut senders, mut receivers) = (vec![false; events.len()], vec![false; events.len()]);
-    for (place, &event) in events.iter().enumerate().filter(|&(place, _)| to[place]) {
+    for (index, &event) in events.iter().enumerate().filter(|&(index, _)| to[index]) {
         for sender in trace.received_at(event).filter_map(|message| trace.sender(message)) {
             let key = trace.event(sender).map(|event| event.key);
             let sent = events.binary_search_by_key(&key, |&id| trace.event(id).map(|event| event.key));
             if let Some(sent) = sent.ok().filter(|&sent| from[sent]) {
-                (senders[sent], receivers[place]) = (true, true);
+                (senders[sent], receivers[index]) = (true, true);
             }
         }
     }

@@ -161,16 +161,16 @@ fn read_motif(text: &str, is_second: bool) -> Result<Motif, String> {
 /// The end offset of the term that starts at `from`: the next whitespace outside quotes.
 fn end_of(text: &str, from: usize) -> Result<usize, BadQuery> {
     let mut quote = None;
-    for (place, c) in text[from..].char_indices().map(|(place, c)| (from + place, c)) {
+    for (index, c) in text[from..].char_indices().map(|(index, c)| (from + index, c)) {
         match (c, quote) {
-            ('"', None) => quote = Some(place),
+            ('"', None) => quote = Some(index),
             ('"', Some(_)) => quote = None,
-            (c, None) if c.is_whitespace() => return Ok(place),
+            (c, None) if c.is_whitespace() => return Ok(index),
             _ => {}
         }
     }
     match quote {
-        Some(place) => Err(BadQuery { at: place..text.len(), text: "this quote is not closed".to_owned() }),
+        Some(index) => Err(BadQuery { at: index..text.len(), text: "this quote is not closed".to_owned() }),
         None => Ok(text.len()),
     }
 }
@@ -215,9 +215,9 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion
     Ok(match known.map_or("", |(name, _)| *name) {
         "host" => Criterion::Host(hosts(value, session)?),
         "kind" => Criterion::Kind(parse_comma_list(value, |name| {
-            let place = SORTS.iter().position(|(sort, _)| *sort == name);
-            place
-                .map(|place| vec![place])
+            let index = SORTS.iter().position(|(sort, _)| *sort == name);
+            index
+                .map(|index| vec![index])
                 .ok_or_else(|| unknown_name_error("kind", name, SORTS.iter().map(|(sort, _)| *sort)))
         })?),
         "after" => Criterion::After(time()?),

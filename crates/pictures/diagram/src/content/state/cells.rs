@@ -192,7 +192,8 @@ pub(crate) fn cell(
                 // Match the old row by equality, or else by its first cell.
                 let old =
                     old.iter().find(|old| *old == row).or(old.iter().find(|old| old.first() == row.first()));
-                (0..columns.len()).map(move |place| (row.get(place), old.and_then(|old| old.get(place))))
+                (0..columns.len())
+                    .map(move |position| (row.get(position), old.and_then(|old| old.get(position))))
             });
             let text = |(text, old): (Option<&String>, _)| {
                 let said = named(text.map_or("", String::as_str));
@@ -375,7 +376,7 @@ fn granted(trace: &Trace, call: &OpRecord, now: Key) -> Option<&'static str> {
 
 fn in_words(pieces: &[Piece], order: &Order) -> String {
     let is_log = matches!(order, Order::Log(..));
-    let say = |(place, piece): (usize, &Piece)| {
+    let say = |(index, piece): (usize, &Piece)| {
         let said = match &piece.sign {
             Sign::Chip(item) => {
                 let standing = match item.standing {
@@ -389,7 +390,7 @@ fn in_words(pieces: &[Piece], order: &Order) -> String {
             }
             Sign::Text(text, _) if text.is_empty() => return None,
             Sign::Text(text, _) => match order {
-                Order::Table(columns) => format!("{} {text}", columns[place % columns.len()]),
+                Order::Table(columns) => format!("{} {text}", columns[index % columns.len()]),
                 _ => text.clone(),
             },
             Sign::Dots { have, need, of } => format!("{have} of {of}, needs {need}"),

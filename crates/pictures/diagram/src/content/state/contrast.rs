@@ -13,8 +13,8 @@ pub(crate) fn compare(session: &dyn Session, now: Key, name: &str, cells: &mut [
     if name == LOG {
         read_old_forks(session, now, cells);
     }
-    for place in 0..cells.len() {
-        let own = &*cells[place].1;
+    for index in 0..cells.len() {
+        let own = &*cells[index].1;
         let mut contrasts = vec![Contrast::Same; own.pieces.len()];
         for (_, other) in cells.iter() {
             match own.order {
@@ -23,7 +23,7 @@ pub(crate) fn compare(session: &dyn Session, now: Key, name: &str, cells: &mut [
                 _ => compare_items(own, other, &mut contrasts),
             }
         }
-        for (piece, contrast) in cells[place].1.pieces.iter_mut().zip(contrasts) {
+        for (piece, contrast) in cells[index].1.pieces.iter_mut().zip(contrasts) {
             piece.contrast = contrast;
         }
     }
@@ -34,10 +34,10 @@ pub(crate) fn are_alike(one: &[Piece], other: &[Piece]) -> bool {
 }
 
 fn compare_items(own: &Cell, other: &Cell, contrasts: &mut [Contrast]) {
-    for (place, item) in own.items().enumerate() {
+    for (index, item) in own.items().enumerate() {
         // Start at the item's own index, where it is found at once if the two pictures are equal.
-        let mut others = other.items().skip(place).chain(other.items().take(place));
-        let contrast = &mut contrasts[place * item.len()];
+        let mut others = other.items().skip(index).chain(other.items().take(index));
+        let contrast = &mut contrasts[index * item.len()];
         if *contrast == Contrast::Same && !others.any(|theirs| are_alike(item, theirs)) {
             *contrast = Contrast::Differs;
         }
@@ -100,11 +100,11 @@ fn read_old_forks(session: &dyn Session, now: Key, cells: &mut [(NodeId, &mut Ce
     for (node, cell) in cells {
         let Order::Log(entries, _) = &mut cell.order else { continue };
         for &before in &forks {
-            if let Err(place) = entries.binary_search_by_key(&before, |entry| entry.before)
+            if let Err(position) = entries.binary_search_by_key(&before, |entry| entry.before)
                 && let Some((entry, piece)) = read(*node, before)
             {
-                entries.insert(place, entry);
-                cell.pieces.insert(place, piece);
+                entries.insert(position, entry);
+                cell.pieces.insert(position, piece);
             }
         }
     }

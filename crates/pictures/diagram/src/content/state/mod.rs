@@ -75,7 +75,7 @@ struct Rank {
     name: &'static str,
     is_clients: bool,
     is_table: bool,
-    place: usize,
+    index: usize,
     nodes: Set<NodeId>,
 }
 
@@ -83,11 +83,11 @@ impl Ranking {
     /// Adds a node's pictures. Servers must be added before clients.
     pub fn add(&mut self, node: NodeId, pictures: &[Picture]) {
         let is_clients = node.is_client();
-        for (place, &Picture { name, ref form, .. }) in pictures.iter().enumerate() {
+        for (index, &Picture { name, ref form, .. }) in pictures.iter().enumerate() {
             let is_table = matches!(form, Form::Table { .. });
             match self.0.iter_mut().find(|rank| rank.name == name) {
                 Some(rank) if rank.is_clients == is_clients => {
-                    rank.place = rank.place.max(place);
+                    rank.index = rank.index.max(index);
                     rank.nodes.insert(node);
                 }
                 Some(_) => {}
@@ -95,7 +95,7 @@ impl Ranking {
                     name,
                     is_clients,
                     is_table,
-                    place,
+                    index,
                     nodes: [node].into_iter().collect(),
                 }),
             }
@@ -104,7 +104,7 @@ impl Ranking {
 
     pub fn names(mut self) -> Vec<&'static str> {
         sorted::sort_by_key(&mut self.0, |rank| {
-            (rank.is_clients, rank.place, Reverse(rank.nodes.len()), !rank.is_table)
+            (rank.is_clients, rank.index, Reverse(rank.nodes.len()), !rank.is_table)
         });
         self.0.into_iter().map(|rank| rank.name).collect()
     }

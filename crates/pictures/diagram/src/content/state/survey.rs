@@ -99,7 +99,7 @@ impl Survey {
         let mut survey = Survey::of(session, Some(&names), span, QUICK_SURVEY_SAMPLES);
         let mut found = std::mem::take(&mut survey.subjects);
         let subject = |name| match found.iter().position(|found| found.name == name && !found.is_field) {
-            Some(place) => found.swap_remove(place),
+            Some(index) => found.swap_remove(index),
             None => Subject { name, ..Subject::default() },
         };
         let subjects = legend.shown().map(subject).collect();
@@ -122,8 +122,8 @@ impl Survey {
         let holders: Set<NodeId> = trace.nodes().iter().filter(|&node| self.has_reading(node)).collect();
         let within =
             holders.iter().map(|&node| cell(session, (node, end), &picture, Some(&picture))).collect();
-        let place = self.columns().len();
-        self.subjects.insert(place, Subject { name: READING, holders, within, ..Subject::default() });
+        let index = self.columns().len();
+        self.subjects.insert(index, Subject { name: READING, holders, within, ..Subject::default() });
         self
     }
 
@@ -160,7 +160,7 @@ impl Survey {
         }
         let mut survey =
             Survey { blank: samples.iter().map(|&(node, ..)| node).collect(), ..Survey::default() };
-        for (_, name) in wanted.iter().enumerate().filter(|&(place, name)| !wanted[..place].contains(name)) {
+        for (_, name) in wanted.iter().enumerate().filter(|&(index, name)| !wanted[..index].contains(name)) {
             let Some(first) = read.iter().flatten().find(|picture| picture.name == *name) else { continue };
             let name = first.name;
             if matches!(first.form, Form::Span(_)) {

@@ -76,7 +76,7 @@ impl Places {
             places.are_dots = true;
             places.radius = (places.nearest() * DOT_RADIUS_SHARE).max(1.0);
         }
-        let on_ring = |(place, node)| (node, places.on_ring(f64::from(place), 1.0));
+        let on_ring = |(index, node)| (node, places.on_ring(f64::from(index), 1.0));
         places.nodes = (0..).zip(servers).map(on_ring).collect();
         let count = clients.len().max(1) as f64;
         let (first, step) = if is_column {
@@ -94,7 +94,7 @@ impl Places {
             (0..)
                 .map(f64::from)
                 .zip(clients)
-                .map(|(place, node)| (node, at(first.along + step.0 * place, first.across + step.1 * place))),
+                .map(|(index, node)| (node, at(first.along + step.0 * index, first.across + step.1 * index))),
         );
         places
     }
@@ -122,7 +122,7 @@ impl Places {
     /// The smallest distance between neighbours on the ring.
     fn nearest(&self) -> f64 {
         let pair =
-            |place: usize| distance(self.on_ring(place as f64, 1.0), self.on_ring(place as f64 + 1.0, 1.0));
+            |index: usize| distance(self.on_ring(index as f64, 1.0), self.on_ring(index as f64 + 1.0, 1.0));
         if self.servers < 2 {
             f64::INFINITY
         } else {
@@ -185,11 +185,11 @@ mod tests {
     }
 
     fn stands_apart(places: &Places, room: (f64, f64)) {
-        for (place, &(node, here)) in places.nodes.iter().enumerate() {
+        for (index, &(node, here)) in places.nodes.iter().enumerate() {
             let half = if node.is_client() { places.client } else { (places.radius, places.radius) };
             assert!(here.along - half.0 >= 0.0 && here.along + half.0 <= room.0, "{places:?} in {room:?}");
             assert!(here.across - half.1 >= 0.0 && here.across + half.1 <= room.1, "{places:?} in {room:?}");
-            let others = places.nodes[place + 1..].iter().filter(|(other, _)| !other.is_client());
+            let others = places.nodes[index + 1..].iter().filter(|(other, _)| !other.is_client());
             for &(_, there) in others {
                 assert!(distance(here, there) > places.radius * 2.0, "{places:?} in {room:?}");
             }

@@ -72,8 +72,8 @@ fn interleave(
         traces.map(|trace| trace.lanes().map(|(_, lane)| vec![usize::MAX; lane.events.len()]).collect());
     let known = |place_of: &[Vec<Vec<usize>>; 2], run: usize, id: EventId| {
         let lane = traces[run].nodes().index(id.node)?;
-        let place = *place_of[run][lane].get(id.index.checked_sub(1)? as usize)?;
-        (place != usize::MAX).then_some(place)
+        let position = *place_of[run][lane].get(id.index.checked_sub(1)? as usize)?;
+        (position != usize::MAX).then_some(position)
     };
     let own_lines = traces[0].nodes().len();
     let (mut marks, mut owners) = (Vec::with_capacity(both.len()), Vec::with_capacity(both.len()));

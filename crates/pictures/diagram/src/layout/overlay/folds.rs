@@ -14,13 +14,14 @@ pub(super) fn agree([one, other]: [&Trace; 2], common: &Common, [first, second]:
             continue;
         };
         for seq in 1..=lane.messages.len() as u32 {
-            let place = seq as usize - 1;
-            if let (Some(a), Some(b)) = (first.messages[mine].get(place), second.messages[theirs].get(place))
+            let position = seq as usize - 1;
+            if let (Some(a), Some(b)) =
+                (first.messages[mine].get(position), second.messages[theirs].get(position))
                 && common.has_message(one, other, MsgId::new(node, seq))
             {
                 let folded = a.folded && b.folded;
-                first.messages[mine][place].folded = folded;
-                second.messages[theirs][place].folded = folded;
+                first.messages[mine][position].folded = folded;
+                second.messages[theirs][position].folded = folded;
             }
         }
         for index in 1..=common.count(node) {

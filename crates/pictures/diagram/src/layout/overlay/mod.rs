@@ -58,11 +58,11 @@ impl Overlay {
         let measures = measures(two.first, &view, &space);
         let placed = axis::common(traces, &view, &space, (&lanes, &folds), &common, measures);
         let [one, other] = lanes;
-        let [mut event_layout, mut twin] = [(&one, 0), (&other, 1)].map(|(lanes, place)| {
-            let placed = (placed.axes[place].clone(), placed.events[place].clone());
+        let [mut event_layout, mut twin] = [(&one, 0), (&other, 1)].map(|(lanes, index)| {
+            let placed = (placed.axes[index].clone(), placed.events[index].clone());
             let mut event_layout =
-                EventLayout::on_axis(traces[place], &view, (lanes, &folds[place]), placed, measures);
-            part_arrows(two, &common, place, view.text_px / 12.0, &mut event_layout);
+                EventLayout::on_axis(traces[index], &view, (lanes, &folds[index]), placed, measures);
+            part_arrows(two, &common, index, view.text_px / 12.0, &mut event_layout);
             event_layout
         });
         let (length, end) = (event_layout.length.max(twin.length), event_layout.end.max(twin.end));
@@ -248,8 +248,14 @@ fn union(one: Nodes, other: Nodes) -> Nodes {
 }
 
 /// Moves the ends of each arrow onto the rails of its events, and hides the second run's copy of each common message.
-fn part_arrows(two: RunPair<'_>, common: &Common, place: usize, unit: f64, event_layout: &mut EventLayout) {
-    let side = [Side::First, Side::Second][place];
+fn part_arrows(
+    two: RunPair<'_>,
+    common: &Common,
+    position: usize,
+    unit: f64,
+    event_layout: &mut EventLayout,
+) {
+    let side = [Side::First, Side::Second][position];
     let nodes = two.of(side).trace().nodes();
     let (first, second) = (two.first.trace(), two.second.trace());
     for arrow in &mut event_layout.arrows {

@@ -186,9 +186,9 @@ impl Placer<'_> {
         let caption = kept.iter().filter(|old| old.text.wordings == text.wordings).find_map(|old| {
             let text = match (&text.owner, old.text.target?) {
                 (Owner::Arrows(places), Target::Message(id)) => {
-                    let place =
-                        layout.event_layout.place_of(session.trace(), id).filter(|it| places.contains(it))?;
-                    text.clone().on_arrow(layout, place)
+                    let index =
+                        layout.event_layout.index_of(session.trace(), id).filter(|it| places.contains(it))?;
+                    text.clone().on_arrow(layout, index)
                 }
                 _ => (text.key == old.text.key).then(|| text.clone())?,
             };

@@ -218,8 +218,8 @@ impl Survey<'_> {
         let layout = self.layout;
         let chunks =
             layout.event_layout.chunks_within(self.span).map(|chunk| &layout.event_layout.chunks[chunk]);
-        for &place in chunks.filter(|chunk| !chunk.is_dense()).flat_map(|chunk| &chunk.arrows) {
-            let arrow = &layout.event_layout.arrows[place as usize];
+        for &position in chunks.filter(|chunk| !chunk.is_dense()).flat_map(|chunk| &chunk.arrows) {
+            let arrow = &layout.event_layout.arrows[position as usize];
             let is_strong = !arrow.folded && !layout.folds.is_faint(Target::Message(arrow.id));
             // A lab selects the event that decides its question, which unfolds that event's messages.
             let ends = [(arrow.from, arrow.event), (arrow.to, arrow.landed)];

@@ -133,13 +133,13 @@ impl Search<'_> {
         let (from, to) = self.occupancy.bounds.corners(flow);
         let from = self.sight.map_or(from, |sight| at(sight.0.max(from.along), from.across));
         let page = Area::between(flow, from, to);
-        let path = |&place: &u32| {
-            let mut lines = self.layout.path(&self.layout.event_layout.arrows[place as usize]);
+        let path = |&index: &u32| {
+            let mut lines = self.layout.path(&self.layout.event_layout.arrows[index as usize]);
             if let ([line], TextKind::LostLabel) = (&mut lines[..], self.text.kind) {
                 let length = Area::point(line.from).distance(line.to);
                 line.from = line.point((1.0 - NEAR_CROSS_EM * self.em() / length).max(0.0));
             }
-            (place, lines.into_iter().filter_map(|line| page.clip(line)).collect())
+            (index, lines.into_iter().filter_map(|line| page.clip(line)).collect())
         };
         places.iter().step_by(places.len().div_ceil(most)).map(path).collect()
     }
@@ -225,8 +225,8 @@ impl Search<'_> {
 
     fn is_own(&self, obstacle: &Obstacle) -> bool {
         let Owner::Arrows(places) = &self.text.owner else { return obstacle.target == self.text.target };
-        let target = |&place: &u32| Some(Target::Message(self.layout.event_layout.arrows[place as usize].id));
-        places.iter().any(|place| target(place) == obstacle.target)
+        let target = |&index: &u32| Some(Target::Message(self.layout.event_layout.arrows[index as usize].id));
+        places.iter().any(|index| target(index) == obstacle.target)
     }
 
     /// The cost of a spot and all that it covers, plus `more`. `None` if it is no better than the best so far.

@@ -150,7 +150,7 @@ impl Board {
     }
 
     /// The index of the part that holds the playhead.
-    pub fn place_of(&self, session: &dyn Session, now: Key) -> Option<usize> {
+    pub fn index_of(&self, session: &dyn Session, now: Key) -> Option<usize> {
         let is_left =
             |part: &Part| part.is_over(session, now) || part.subject == Subject::Earlier && part.end < now;
         self.parts.iter().position(|part| !is_left(part))
@@ -165,7 +165,7 @@ impl Board {
         let has_step =
             step.is_none_or(|id| self.marks().any(|mark| mark.event == id) || story.is_routine(session, id));
 
-        let part = self.place_of(session, now).map(|place| &self.parts[place]);
+        let part = self.index_of(session, now).map(|index| &self.parts[index]);
         now < self.expires
             && has_step
             && part.is_some_and(|part| part.fold() == Fold::Open && part.after <= now)
@@ -197,9 +197,9 @@ impl<'a> Writer<'a> {
 
         match board.parts.iter().position(|it| it.subject == Subject::Episode && it.episodes.start == wanted)
         {
-            Some(place) if board.parts[place].fold() == Fold::Open => board,
-            Some(place) => {
-                self.widen(&mut board, place);
+            Some(index) if board.parts[index].fold() == Fold::Open => board,
+            Some(index) => {
+                self.widen(&mut board, index);
                 board
             }
             None => self.slid_back(wanted),
@@ -232,7 +232,7 @@ impl<'a> Writer<'a> {
 
     fn fresh(&self) -> Board {
         let begun = self.begun();
-        let columns = (0..begun).rev().filter(|&place| !self.is_another_call(place));
+        let columns = (0..begun).rev().filter(|&index| !self.is_another_call(index));
         let wanted = self.episodes[..begun].partition_point(|episode| episode.first() < self.telling.from);
         let first = columns.take(IN_SIGHT).last().unwrap_or(0).max(wanted);
 
@@ -247,9 +247,9 @@ impl<'a> Writer<'a> {
     /// Continues the board `known`: keeps its marks up to the moment `drawn`, and plans the rest again. `None` if it
     /// cannot be continued, for example because an edit changed the run before `drawn`, or the playhead jumped far.
     fn continued(&self, known: &Board, drawn: Key) -> Option<Board> {
-        let place = known.place_of(self.session, drawn)?;
-        let closed = &known.parts[..place];
-        let open = &known.parts[place];
+        let index = known.index_of(self.session, drawn)?;
+        let closed = &known.parts[..index];
+        let open = &known.parts[index];
         let drawn = open.marks.iter().map(|mark| mark.at).rfind(|&at| at <= drawn).unwrap_or(open.after);
         let is_near = open.fold() == Fold::Open
             && open.after <= self.telling.now
@@ -260,7 +260,7 @@ impl<'a> Writer<'a> {
             return None;
         }
 
-        known.parts[..=place].iter().all(|part| self.has_marks_of(part, drawn)).then(|| {
+        known.parts[..=index].iter().all(|part| self.has_marks_of(part, drawn)).then(|| {
             // Forget the strong messages sent after `drawn`: after an edit, the same ids may name different messages.
             let trace = self.session.trace();
             let is_sent = |id: &MsgId| trace.sender(*id).is_some_and(|sender| key_of(trace, sender) <= drawn);

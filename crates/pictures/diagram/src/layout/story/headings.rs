@@ -219,8 +219,8 @@ pub(super) fn lines(heading: &Heading, column: Width, flow: Flow, length: f64) -
 fn cut_at_wide_word(text: &str, size: f64, room: f64) -> Option<String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let is_wide = |word: &&str| width(word, size) > room && width(word, 1.0) < LONG_WORD;
-    let place = words.iter().position(is_wide)?;
-    Some(format!("{} …", words[..place].join(" ")))
+    let index = words.iter().position(is_wide)?;
+    Some(format!("{} …", words[..index].join(" ")))
 }
 
 /// Appends an ellipsis to a line, dropping words from its end until it fits in `room`. Only whole words are dropped,

@@ -220,10 +220,10 @@ impl Layout {
     pub(super) fn fan_out(&mut self) {
         let EventLayout { arrows, axis, .. } = &mut self.event_layout;
         for sent in arrows.chunk_by_mut(|one, next| (one.from, one.event) == (next.from, next.event)) {
-            for (arrow, place) in sent.iter_mut().filter(|it| it.fate == FateKind::Cut).zip((1..=4).cycle()) {
+            for (arrow, index) in sent.iter_mut().filter(|it| it.fate == FateKind::Cut).zip((1..=4).cycle()) {
                 let walls = self.bands.iter().filter(|band| (arrow.sent..=arrow.over).contains(&band.from));
                 let wall = walls.map(|band| axis.first_x_of(band.from)).fold(arrow.x0, f64::max);
-                let cross = wall + f64::from(place) * 0.75 * self.view.text_px;
+                let cross = wall + f64::from(index) * 0.75 * self.view.text_px;
                 arrow.x1 = arrow.x0 + (cross - arrow.x0) / arrow.part;
             }
         }

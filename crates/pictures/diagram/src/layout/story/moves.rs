@@ -106,7 +106,7 @@ impl Layout {
             return;
         }
 
-        let mut place = 0;
+        let mut index = 0;
         for own in parts.chunk_by(|one, next| {
             one.fold() != Fold::Strip
                 && next.fold() != Fold::Strip
@@ -115,9 +115,9 @@ impl Layout {
         }) {
             let moves = own[0].titled_moves(trace);
             let title = title(moves, telling.now);
-            let end = parts.get(place + own.len()).map_or(self.room() / self.view.text_px, |next| next.from);
+            let end = parts.get(index + own.len()).map_or(self.room() / self.view.text_px, |next| next.from);
 
-            let columns = &mut columns[place..place + own.len()];
+            let columns = &mut columns[index..index + own.len()];
             if self.view.flow == Flow::LeftToRight {
                 columns.iter_mut().for_each(|column| column.move_lines = vec![String::new(); MOVE_LINES]);
                 columns[0].move_lines = above_lanes(&title, end.max(own[0].to) - own[0].from - 2.0 * INSET);
@@ -125,8 +125,8 @@ impl Layout {
                 columns[0].move_lines = in_margin(&title);
             }
             columns.iter_mut().for_each(|column| column.move_goes_on = true);
-            columns[own.len() - 1].move_goes_on = place + own.len() == parts.len();
-            place += own.len();
+            columns[own.len() - 1].move_goes_on = index + own.len() == parts.len();
+            index += own.len();
         }
     }
 }

@@ -72,7 +72,7 @@ impl Written {
     pub(super) fn revealed(self: Rc<Written>, session: &dyn Session, story: &Story, now: Key) -> Layout {
         let Written { board, layout: whole, .. } = &*self;
         let trace = session.trace();
-        let parts = &board.parts[..=board.place_of(session, now).unwrap_or(board.parts.len() - 1)];
+        let parts = &board.parts[..=board.index_of(session, now).unwrap_or(board.parts.len() - 1)];
         let playhead = parts[parts.len() - 1].playhead(now);
 
         let mut marks = whole.event_layout.clone();
@@ -163,11 +163,11 @@ impl Layout {
     /// Whether a label may be shown at `now`. In a story, an arrow's label appears once the arrow has ended, or has
     /// grown as far as the label. Always true for other labels and other layouts.
     pub(crate) fn has_reached(&self, label: &Caption, now: Key) -> bool {
-        let (About::Arrow(place), Some(told)) = (&label.text.about, &self.told) else { return true };
-        let arrow = &self.event_layout.arrows[*place as usize];
+        let (About::Arrow(index), Some(told)) = (&label.text.about, &self.told) else { return true };
+        let arrow = &self.event_layout.arrows[*index as usize];
         let foot = label.leader.map_or((label.area.x, label.area.y), |leader| leader.from);
         let away = |layout: &Layout| {
-            let path = layout.path(&layout.event_layout.arrows[*place as usize]);
+            let path = layout.path(&layout.event_layout.arrows[*index as usize]);
             path.into_iter().map(|line| Area::along(line).distance(foot)).fold(f64::INFINITY, f64::min)
         };
         !arrow.hidden

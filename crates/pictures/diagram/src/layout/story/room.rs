@@ -65,20 +65,20 @@ impl Writer<'_> {
         let is_past = board.parts[last].is_over(self.session, self.telling.now);
         let is_full = board.length() > self.room;
         while board.length() > self.room {
-            let Some((place, change)) = self.next_change(board, 0) else { break };
+            let Some((index, change)) = self.next_change(board, 0) else { break };
             // The playhead is already past the last column, which can shrink once the next one is added. Do not slide
             // anything off to make room for its full size.
             if change == Change::Slide && is_past {
                 return;
             }
             if change == Change::Slide
-                && board.parts[place].rank > Rank::Setup
+                && board.parts[index].rank > Rank::Setup
                 && self.has_room_to_go_on(board)
                 && self.end_at_edge(board)
             {
                 return;
             }
-            self.apply(board, place, change);
+            self.apply(board, index, change);
         }
         self.end_at_edge(board);
 
@@ -86,24 +86,24 @@ impl Writer<'_> {
         // need not move again for the next column.
         let reserve = if self.stage.ink.has(Ink::WHOLE_COLUMNS) { RESERVE / 2.0 } else { RESERVE };
         while is_full && !self.telling.fills && board.length() > self.room * (1.0 - reserve) {
-            let Some((place, change)) = self.next_change(board, 2) else { break };
+            let Some((index, change)) = self.next_change(board, 2) else { break };
             if !matches!(change, Change::Shed | Change::To(Width::Tight | Width::Narrow))
-                && (change, board.parts[place].rank) != (Change::Merge, Rank::Background)
+                && (change, board.parts[index].rank) != (Change::Merge, Rank::Background)
             {
                 break;
             }
-            self.apply(board, place, change);
+            self.apply(board, index, change);
         }
     }
 
     /// The cheapest change on the whole board, with the index of its column. Ties go to the lowest rank, and then to
     /// the oldest column. The last `spared` columns are not considered.
     fn next_change(&self, board: &Board, spared: usize) -> Option<(usize, Change)> {
-        let changes = (0..board.parts.len().saturating_sub(spared)).filter_map(|place| {
-            let (cost, change) = self.cheapest_change(board, place)?;
-            Some((cost, board.parts[place].rank, place, change))
+        let changes = (0..board.parts.len().saturating_sub(spared)).filter_map(|index| {
+            let (cost, change) = self.cheapest_change(board, index)?;
+            Some((cost, board.parts[index].rank, index, change))
         });
-        changes.min().map(|(_, _, place, change)| (place, change))
+        changes.min().map(|(_, _, index, change)| (index, change))
     }
 
     fn has_room_to_go_on(&self, board: &Board) -> bool {
@@ -114,9 +114,9 @@ impl Writer<'_> {
     /// slides off.
     pub fn widen(&self, board: &mut Board, wanted: usize) {
         self.apply(board, wanted, Change::To(Width::Tight));
-        for place in (0..board.parts.len()).filter(|&place| place != wanted) {
+        for index in (0..board.parts.len()).filter(|&index| index != wanted) {
             if board.length() > self.room {
-                self.apply(board, place, Change::To(Width::Least));
+                self.apply(board, index, Change::To(Width::Least));
             }
         }
     }
@@ -124,8 +124,8 @@ impl Writer<'_> {
     /// Cuts the last column off at the viewport's edge, provided that its heading fits and all the marks that it loses
     /// are after the playhead. The board then expires at the first lost mark. Returns whether the board fits.
     fn end_at_edge(&self, board: &mut Board) -> bool {
-        let place = board.parts.len() - 1;
-        let open = &mut board.parts[place];
+        let index = board.parts.len() - 1;
+        let open = &mut board.parts[index];
         if open.to <= self.room || open.from + self.least_length(open) > self.room {
             return open.to <= self.room;
         }
@@ -141,12 +141,12 @@ impl Writer<'_> {
         true
     }
 
-    /// The cheapest change that would shorten the column at index `place`, with its cost: its index in the list `order`
+    /// The cheapest change that would shorten the column at index `index`, with its cost: its index in the list `order`
     /// below. `None` if no change applies.
-    fn cheapest_change(&self, board: &Board, place: usize) -> Option<(usize, Change)> {
-        let part = Some(&board.parts[place]).filter(|part| part.fold() != Fold::Strip)?;
-        let before = board.parts[..place].last().filter(|before| before.fold() != Fold::Strip);
-        let age = board.parts.len() - 1 - place;
+    fn cheapest_change(&self, board: &Board, index: usize) -> Option<(usize, Change)> {
+        let part = Some(&board.parts[index]).filter(|part| part.fold() != Fold::Strip)?;
+        let before = board.parts[..index].last().filter(|before| before.fold() != Fold::Strip);
+        let age = board.parts.len() - 1 - index;
         // Every column but the last is old, and may become narrow. While the last has no title and at most one mark,
         // such as a fault, the one before it is not old either, so that the latest outcome stays readable.
         let open = board.parts.last()?;
@@ -234,25 +234,25 @@ impl Writer<'_> {
         last.map_or(Key::START, |last| last.key)
     }
 
-    fn apply(&self, board: &mut Board, place: usize, change: Change) {
+    fn apply(&self, board: &mut Board, index: usize, change: Change) {
         let parts = &mut board.parts;
         match change {
             Change::Shed => {
-                parts[place].marks.retain(|it| it.reason > Reason::Extra || it.at >= self.last_moment())
+                parts[index].marks.retain(|it| it.reason > Reason::Extra || it.at >= self.last_moment())
             }
-            Change::To(width) => parts[place].width = width,
+            Change::To(width) => parts[index].width = width,
             Change::Merge => {
-                let repeat = parts.remove(place);
-                parts[place - 1].absorb(repeat);
-                parts[place - 1].head = self.head_of(&parts[place - 1]);
+                let repeat = parts.remove(index);
+                parts[index - 1].absorb(repeat);
+                parts[index - 1].head = self.head_of(&parts[index - 1]);
             }
-            Change::Skip => drop(parts.remove(place)),
+            Change::Skip => drop(parts.remove(index)),
             Change::Slide => {
                 let strip =
-                    Part::new(Subject::Earlier, 0..parts[place].episodes.end, Key::START, parts[place].end);
-                parts.splice(..=place, [strip]);
+                    Part::new(Subject::Earlier, 0..parts[index].episodes.end, Key::START, parts[index].end);
+                parts.splice(..=index, [strip]);
             }
         }
-        self.space_out(board, place.saturating_sub(1));
+        self.space_out(board, index.saturating_sub(1));
     }
 }

@@ -146,8 +146,8 @@ impl Board {
     /// The position of the moment `at`. A moment without a mark is put just after the previous mark of its column. If
     /// there is none, it is put at the column's start, or near the end of a strip.
     pub fn x_of(&self, at: Key) -> f64 {
-        let place = self.parts.partition_point(|part| part.end < at).min(self.parts.len() - 1);
-        let part = &self.parts[place];
+        let index = self.parts.partition_point(|part| part.end < at).min(self.parts.len() - 1);
+        let part = &self.parts[index];
         match part.marks[..part.marks.partition_point(|mark| mark.at <= at)].last() {
             Some(mark) if mark.at == at => mark.x,
             Some(mark) => mark.x + DOT_CLEARANCE,
@@ -206,23 +206,23 @@ impl Writer<'_> {
 
     /// Positions the columns from the index `first` on, and their marks. Each column starts where the previous ends.
     pub fn space_out(&self, board: &mut Board, first: usize) {
-        for place in first..board.parts.len() {
-            let from = board.parts[..place].last().map_or(0.0, |before| before.to);
-            let least = self.least_length(&board.parts[place]);
-            board.parts[place].from = from;
+        for index in first..board.parts.len() {
+            let from = board.parts[..index].last().map_or(0.0, |before| before.to);
+            let least = self.least_length(&board.parts[index]);
+            board.parts[index].from = from;
 
-            let mut to = self.place_marks(board, place, self.stretch_of(&board.parts[place]));
+            let mut to = self.place_marks(board, index, self.stretch_of(&board.parts[index]));
             // If the heading makes the column longer than its marks need, spread the marks out, by a factor of at most
             // 2. This applies to narrow columns, whose arrows are very short, and to all columns of a focus.
-            if (board.parts[place].fold() == Fold::Narrow || self.stage.is_board()) && to - from < least - 1.0
+            if (board.parts[index].fold() == Fold::Narrow || self.stage.is_board()) && to - from < least - 1.0
             {
-                to = self.place_marks(board, place, (least / (to - from)).min(2.0));
+                to = self.place_marks(board, index, (least / (to - from)).min(2.0));
             }
-            board.parts[place].to = to.max(from + least).max(board.parts[place].least_to);
+            board.parts[index].to = to.max(from + least).max(board.parts[index].least_to);
         }
     }
 
-    /// Positions the marks of the column at index `place`, in the order of time. Returns the position at which the
+    /// Positions the marks of the column at index `position`, in the order of time. Returns the position at which the
     /// marks allow the column to end.
     ///
     /// Each mark takes the earliest position that is after the previous mark, a gap after the previous mark on its own
@@ -231,17 +231,17 @@ impl Writer<'_> {
     ///
     /// For example, in a wide column B's receipt of a strong message is at least 5.4 em after A sends it, or 10.8 em
     /// with a `stretch` of 2, however long the message really took.
-    fn place_marks(&self, board: &mut Board, place: usize, stretch: f64) -> f64 {
-        let Part { from, width, .. } = board.parts[place];
+    fn place_marks(&self, board: &mut Board, position: usize, stretch: f64) -> f64 {
+        let Part { from, width, .. } = board.parts[position];
         let gap = width.gap() * stretch;
         let across = |node| Some(self.stage.lanes.across(node)? / self.stage.view.text_px);
 
-        let mut dots = self.stage.dots(&board.parts[..place]);
+        let mut dots = self.stage.dots(&board.parts[..position]);
         let mut arrows: Vec<Line> = Vec::new();
         let mut to = if self.stage.is_board() { from } else { from + 2.0 * gap };
 
-        for index in 0..board.parts[place].marks.len() {
-            let (before, rest) = board.parts[place].marks.split_at(index);
+        for index in 0..board.parts[position].marks.len() {
+            let (before, rest) = board.parts[position].marks.split_at(index);
             let mut mark = rest[0];
             mark.x = match before.last() {
                 None => from + gap * 0.8,
@@ -285,7 +285,7 @@ impl Writer<'_> {
             let is_short = width >= if self.stage.is_planned_whole() { Width::Tight } else { Width::Narrow };
             let room = if is_short { mark.room / 2.0 } else { mark.room };
             to = to.max(mark.x + room.max(gap).max(mark.stamp / 2.0));
-            board.parts[place].marks[index] = mark;
+            board.parts[position].marks[index] = mark;
         }
         to
     }

@@ -164,10 +164,10 @@ impl Layout {
         let size = (wide.max(offset.0 + role), if is_below { high + LINE.0 } else { high });
 
         let pitch = size.1 + ROW_GAP;
-        let row = |(place, &node)| Row {
+        let row = |(index, &node)| Row {
             node,
             x,
-            y: HEADER_HEIGHT + (high + ROW_GAP) / 2.0 + pitch * place as f64,
+            y: HEADER_HEIGHT + (high + ROW_GAP) / 2.0 + pitch * index as f64,
         };
         self.tail.rows = self.lanes.shown().iter().enumerate().map(row).collect();
         self.tail.blocks = vec![x];

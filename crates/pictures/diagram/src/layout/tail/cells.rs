@@ -156,10 +156,10 @@ fn table_columns(cells: &[&Cell]) -> Option<(&'static [&'static str], Vec<f64>)>
         .iter()
         .find_map(|cell| if let Order::Table(names) = cell.order { Some(names) } else { None })?;
     let mut edges = vec![0.0];
-    for (place, name) in names.iter().enumerate() {
+    for (index, name) in names.iter().enumerate() {
         let tables = cells.iter().filter(|cell| cell.order == Order::Table(names));
-        let column = tables.flat_map(|cell| cell.pieces.iter().skip(place).step_by(names.len()));
-        edges.push(edges[place] + widest(column.map(wide)).max(width(name, 1.0)) + COLUMN_GAP);
+        let column = tables.flat_map(|cell| cell.pieces.iter().skip(index).step_by(names.len()));
+        edges.push(edges[index] + widest(column.map(wide)).max(width(name, 1.0)) + COLUMN_GAP);
     }
     Some((names, edges))
 }
@@ -174,10 +174,10 @@ fn keep_top_items(cell: &Cell, most: usize) -> (Vec<&[Piece]>, Option<Piece>) {
     }
 
     let mut places: Vec<usize> = (0..items.len()).collect();
-    sort_by_key(&mut places, |&place| (items[place].iter().map(Piece::rank).max(), items.len() - place));
-    let changed = places[..folded].iter().flat_map(|&place| items[place]).any(|piece| piece.changed);
-    let kept = (0..items.len()).filter(|place| places[folded..].contains(place));
-    (kept.map(|place| items[place]).collect(), Some(Piece::fold(folded as u64, changed)))
+    sort_by_key(&mut places, |&index| (items[index].iter().map(Piece::rank).max(), items.len() - index));
+    let changed = places[..folded].iter().flat_map(|&index| items[index]).any(|piece| piece.changed);
+    let kept = (0..items.len()).filter(|index| places[folded..].contains(index));
+    (kept.map(|index| items[index]).collect(), Some(Piece::fold(folded as u64, changed)))
 }
 
 fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<PlacedPiece> {

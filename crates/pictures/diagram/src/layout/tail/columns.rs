@@ -23,10 +23,10 @@ pub(crate) struct Column {
 /// Gives each subject a column. If they do not fit, drops columns from the end, but quorum counts only after all other
 /// pictures. The first column always stays.
 pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -> Vec<Column> {
-    let measure = |(place, subject): (usize, &Subject)| {
+    let measure = |(index, subject): (usize, &Subject)| {
         let (least, whole) = needs(subject, height);
         let heading = heading_width(subject.name, view.flow);
-        Column { subject: place, x: 0.0, width: least.max(heading), wanted: whole.max(heading) }
+        Column { subject: index, x: 0.0, width: least.max(heading), wanted: whole.max(heading) }
     };
     let mut all: Vec<Column> = survey.columns().iter().enumerate().map(measure).collect();
 
@@ -38,7 +38,7 @@ pub(crate) fn divide(survey: &Survey, view: &View, (room, height): (f64, f64)) -
         (_, Flow::TopToBottom) => sum(all, |it| it.width) > room,
     };
     while all.len() > 1 && is_too_wide(&all) {
-        let other = (1..all.len()).rfind(|&place| !survey.subjects[all[place].subject].is_count);
+        let other = (1..all.len()).rfind(|&index| !survey.subjects[all[index].subject].is_count);
         let limit = if view.flow == Flow::LeftToRight { room * 1.4 } else { room };
         if other.is_none() && sum(&all, |it| it.width) <= limit {
             break;

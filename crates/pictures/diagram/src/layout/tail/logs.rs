@@ -19,10 +19,10 @@ pub(super) fn fold_width(count: u64) -> f64 {
 /// `None` if the cell has no such entry.
 pub(super) fn narrowed(cell: &Cell, room: f64) -> Option<Cell> {
     let mut narrowed = None;
-    for (place, (entry, piece)) in cell.entries().enumerate() {
+    for (index, (entry, piece)) in cell.entries().enumerate() {
         let room = room - fold_width(entry.before) - fold_width(cell.log_length() - entry.before - 1);
         if wide(piece) > room + 0.01
-            && let Sign::Chip(item) = &mut narrowed.get_or_insert_with(|| cell.clone()).pieces[place].sign
+            && let Sign::Chip(item) = &mut narrowed.get_or_insert_with(|| cell.clone()).pieces[index].sign
             && let Some(short) = elided(&item.text, room - 2.0 * PAD)
         {
             item.text = short;

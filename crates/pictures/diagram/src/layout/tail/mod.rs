@@ -294,10 +294,10 @@ impl Tail {
         let whole = cells().map(|(cell, room)| height_of(cell, room)).fold(0.0, f64::max);
         let height = whole.min(room / lines as f64).max(LINE.0);
         let left = EDGE + self.name;
-        let row = |(place, &node): (usize, &NodeId)| Row {
+        let row = |(index, &node): (usize, &NodeId)| Row {
             node,
-            x: left + step * (place / lines) as f64,
-            y: top + height * ((place % lines) as f64 + 0.5),
+            x: left + step * (index / lines) as f64,
+            y: top + height * ((index % lines) as f64 + 0.5),
         };
         self.rows = nodes.iter().enumerate().map(row).collect();
         self.room = (step - APART - self.name, height);
@@ -351,8 +351,8 @@ impl Tail {
     /// The names of the pictures that got no place.
     pub fn folded(&self) -> Vec<&'static str> {
         let subjects = if self.hides_progress { &self.survey.subjects } else { self.survey.columns() };
-        let subjects = subjects.iter().enumerate().filter(|&(place, _)| self.inset != Some(place));
-        let folded = subjects.filter(|(place, _)| self.columns.iter().all(|column| column.subject != *place));
+        let subjects = subjects.iter().enumerate().filter(|&(index, _)| self.inset != Some(index));
+        let folded = subjects.filter(|(index, _)| self.columns.iter().all(|column| column.subject != *index));
         folded.map(|(_, subject)| subject.name).collect()
     }
 

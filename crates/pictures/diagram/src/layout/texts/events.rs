@@ -56,7 +56,7 @@ impl Layout {
     pub(crate) fn vector_initials(&self, session: &dyn Session) -> Option<String> {
         let initial = |node| name_of(session.scenario(), node).chars().take(1).collect();
         let initials: Vec<String> = self.vector_nodes().map(initial).collect();
-        let are_distinct = (0..initials.len()).all(|place| !initials[..place].contains(&initials[place]));
+        let are_distinct = (0..initials.len()).all(|index| !initials[..index].contains(&initials[index]));
         are_distinct.then(|| format!("[{}]", initials.join(" ")))
     }
 
@@ -222,8 +222,8 @@ impl Collector<'_> {
                 None => text.lasting(0.0),
             });
             let Some(mut text) = text else { continue };
-            if let Some((place, _)) = restart.filter(|&(_, own)| is_extra && own == lane) {
-                self.texts[place].keep_before(&mut text);
+            if let Some((index, _)) = restart.filter(|&(_, own)| is_extra && own == lane) {
+                self.texts[index].keep_before(&mut text);
             }
             restart = (event.kind == EventKind::Recover).then_some((self.texts.len(), lane));
             self.texts.push(Text { need, is_bold: true, ..text });
@@ -448,7 +448,7 @@ impl Collector<'_> {
 
         // The event's strip may show the name already.
         let strip =
-            layout.strips.binary_search_by_key(&id, |strip| strip.event).map(|place| &layout.strips[place]);
+            layout.strips.binary_search_by_key(&id, |strip| strip.event).map(|index| &layout.strips[index]);
         if strip.is_ok_and(|strip| strip.name(self.session, layout.view.flow, em, f64::INFINITY).is_some()) {
             return None;
         }

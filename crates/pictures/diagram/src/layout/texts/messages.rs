@@ -22,8 +22,8 @@ use crate::layout::texts::{About, Collector, Need, Owner, Text, TextKind, Topic}
 
 impl Text {
     /// Gives a label the look of the arrow that carries it.
-    pub fn on_arrow(self, layout: &Layout, place: u32) -> Text {
-        let arrow = &layout.event_layout.arrows[place as usize];
+    pub fn on_arrow(self, layout: &Layout, index: u32) -> Text {
+        let arrow = &layout.event_layout.arrows[index as usize];
         if self.kind == TextKind::LastLabel {
             return self;
         }
@@ -42,34 +42,36 @@ impl Text {
             hue: arrow.epoch.filter(|_| !arrow.inked),
             target: Some(Target::Message(arrow.id)),
             from: arrow.sent,
-            about: About::Arrow(place),
+            about: About::Arrow(index),
             ..self
         }
     }
 }
 
 impl Collector<'_> {
-    fn arrow(&self, place: u32) -> &Arrow {
-        &self.layout.event_layout.arrows[place as usize]
+    fn arrow(&self, index: u32) -> &Arrow {
+        &self.layout.event_layout.arrows[index as usize]
     }
 
     pub fn messages(&mut self) {
         let mut own = self.own_arrows();
         for id in self.layout.view.focus.iter().flat_map(edited) {
-            let Some(index) = own.iter().position(|&place| self.arrow(place).id == id) else { continue };
+            let Some(index) = own.iter().position(|&position| self.arrow(position).id == id) else {
+                continue;
+            };
             if let Some(label) = self.edit_label(own[index]) {
                 own.remove(index);
                 self.texts.push(label);
             }
         }
-        own.retain(|&place| !self.layout.folds.unlabelled.contains(&self.arrow(place).id));
+        own.retain(|&position| !self.layout.folds.unlabelled.contains(&self.arrow(position).id));
 
         if let Some(focus) = &self.layout.folds.focus {
             focus.phases.iter().for_each(|phase| self.label_phase(phase, &own, Need::Required));
             focus.side_phases.iter().for_each(|phase| self.label_phase(phase, &own, Need::Wanted));
         } else if self.session.trace().is_sketch() {
-            for place in own {
-                self.texts.push(Text { need: Need::Required, ..self.label(vec![place]) });
+            for position in own {
+                self.texts.push(Text { need: Need::Required, ..self.label(vec![position]) });
             }
         } else {
             for broadcast in self.broadcasts(&own) {
@@ -82,8 +84,8 @@ impl Collector<'_> {
     /// The arrows whose middle is on this page, by the time of sending.
     fn own_arrows(&self) -> Vec<u32> {
         let layout = self.layout;
-        let is_own = |&place: &u32| {
-            let arrow = self.arrow(place);
+        let is_own = |&index: &u32| {
+            let arrow = self.arrow(index);
             let middle = arrow.x0 + (arrow.x1 - arrow.x0) * layout.seen_part(arrow) / 2.0;
             let is_news = !arrow.id.is_copy() || arrow.forged || layout.folds.focus.is_some();
             !arrow.folded && is_news && self.holds(middle)
@@ -92,25 +94,25 @@ impl Collector<'_> {
             layout.event_layout.chunks_within(self.span).map(|chunk| &layout.event_layout.chunks[chunk]);
         let drawn = chunks.filter(|chunk| !chunk.is_dense()).flat_map(|chunk| &chunk.arrows);
         let mut places: Vec<u32> = drawn.copied().filter(is_own).collect();
-        sorted::sort_by_key(&mut places, |&place| self.arrow(place).sent);
+        sorted::sort_by_key(&mut places, |&index| self.arrow(index).sent);
         places
     }
 
     /// Groups the arrows that one event sent with one label.
     fn broadcasts(&self, places: &[u32]) -> Vec<Vec<u32>> {
         let mut groups: Vec<(_, Vec<u32>)> = Vec::new();
-        for &place in places {
-            let sending = (self.arrow(place).from, self.arrow(place).event, self.wording(place));
+        for &index in places {
+            let sending = (self.arrow(index).from, self.arrow(index).event, self.wording(index));
             match groups.iter_mut().rfind(|(known, _)| *known == sending) {
-                Some((_, group)) => group.push(place),
-                None => groups.push((sending, vec![place])),
+                Some((_, group)) => group.push(index),
+                None => groups.push((sending, vec![index])),
             }
         }
         groups.into_iter().map(|(_, group)| group).collect()
     }
 
-    fn wording(&self, place: u32) -> String {
-        let content = || self.session.message(self.arrow(place).id);
+    fn wording(&self, index: u32) -> String {
+        let content = || self.session.message(self.arrow(index).id);
         let wording = match self.layout.view.labels {
             Labels::None => None,
             Labels::Kinds => content().map(|content| content.kind.to_owned()),
@@ -133,9 +135,9 @@ impl Collector<'_> {
 
     /// An arrow's label, prefixed with how a script entry changed the message's fate, such as `dropped: ` or `delayed:
     /// `. `None` if no entry did.
-    fn edit_label(&self, place: u32) -> Option<Text> {
+    fn edit_label(&self, index: u32) -> Option<Text> {
         let trace = self.session.trace();
-        let message = trace.message(self.arrow(place).id).filter(|it| it.by_hand)?;
+        let message = trace.message(self.arrow(index).id).filter(|it| it.by_hand)?;
         let change = match message.fate.at.0.min(message.arrived).cmp(&message.natural.0) {
             _ if message.fate.kind == FateKind::Dropped => "dropped",
             // In a run where the reader chooses each delivery, no message has a usual arrival time to compare with.
@@ -146,7 +148,7 @@ impl Collector<'_> {
             Ordering::Equal => return None,
         };
 
-        let wordings = vec![format!("{change}: {}", self.wording(place))];
+        let wordings = vec![format!("{change}: {}", self.wording(index))];
         Some(Text {
             class: "label edited",
             kind: TextKind::EditedLabel,
@@ -154,7 +156,7 @@ impl Collector<'_> {
             is_bold: true,
             series: None,
             wordings,
-            ..self.label(vec![place])
+            ..self.label(vec![index])
         })
     }
 
@@ -163,7 +165,7 @@ impl Collector<'_> {
     fn label_phase(&mut self, phase: &Phase, own: &[u32], need: Need) {
         let ids: Set<MsgId> = phase.messages.iter().copied().collect();
         let mut places: Vec<u32> =
-            own.iter().copied().filter(|&place| ids.contains(&self.arrow(place).id)).collect();
+            own.iter().copied().filter(|&index| ids.contains(&self.arrow(index).id)).collect();
         if places.is_empty() {
             return;
         }
@@ -190,13 +192,13 @@ impl Collector<'_> {
             need
         };
 
-        let is_lost = |place: &mut u32| {
-            let arrow = self.arrow(*place);
+        let is_lost = |index: &mut u32| {
+            let arrow = self.arrow(*index);
             matches!(arrow.fate, FateKind::Dropped | FateKind::Cut) && self.layout.is_known(arrow.over)
         };
         let lost: Vec<u32> = places.extract_if(.., is_lost).collect();
         if !lost.is_empty() {
-            senders.iter_mut().for_each(|sent| sent.retain(|place| !lost.contains(place)));
+            senders.iter_mut().for_each(|sent| sent.retain(|index| !lost.contains(index)));
             senders.retain(|sent| !sent.is_empty());
             let need = if places.is_empty() { need } else { need.max(Need::Wanted) };
             self.texts.push(Text { kind: TextKind::LostLabel, need, series: None, ..self.label(lost) });
@@ -207,10 +209,10 @@ impl Collector<'_> {
 
         // If an author has delayed only some messages of the group, those matter most, so give them their own label.
         let mut edited = places.clone();
-        edited.retain(|&place| self.arrow(place).by_hand && self.layout.is_known(self.arrow(place).over));
+        edited.retain(|&index| self.arrow(index).by_hand && self.layout.is_known(self.arrow(index).over));
         if self.layout.told.is_none() && (1..places.len()).contains(&edited.len()) {
-            places.retain(|place| !edited.contains(place));
-            senders.retain(|sent| sent.iter().all(|place| !edited.contains(place)));
+            places.retain(|index| !edited.contains(index));
+            senders.retain(|sent| sent.iter().all(|index| !edited.contains(index)));
             self.texts.push(Text { need: Need::Wanted, series: None, ..self.label(edited) });
         }
         self.texts.push(Text { need, ..self.label(places) });
@@ -228,11 +230,11 @@ impl Collector<'_> {
     pub fn last_message(&self, event: EventId) -> Option<Text> {
         let trace = self.session.trace();
         let Cause::Message(id) = trace.event(event)?.cause else { return None };
-        let place = self.layout.event_layout.place_of(trace, id)?;
+        let index = self.layout.event_layout.index_of(trace, id)?;
         let arrow = self.layout.event_layout.arrow(trace, id).filter(|arrow| !arrow.hidden)?;
 
         let class = if arrow.client { "label last client" } else { "label last" };
-        let label = Some(self.label(vec![place])).filter(|label| !label.wordings[0].trim().is_empty())?;
+        let label = Some(self.label(vec![index])).filter(|label| !label.wordings[0].trim().is_empty())?;
         Some(Text {
             key: "last-label".to_owned(),
             class,
@@ -248,7 +250,7 @@ impl Collector<'_> {
         let trace = self.session.trace();
         let places = sent(trace, event)
             .filter(|&id| !self.layout.folds.is_aside(Target::Message(id)))
-            .filter_map(|id| self.layout.event_layout.place_of(trace, id));
+            .filter_map(|id| self.layout.event_layout.index_of(trace, id));
         let drawn: Vec<u32> = places.filter(|&it| !self.arrow(it).hidden && !self.arrow(it).held).collect();
         let label = self.label(self.broadcasts(&drawn).into_iter().next()?);
         (!label.wordings[0].trim().is_empty()).then_some(label)

@@ -233,14 +233,14 @@ impl Layout {
         // has.
         let pages = self.pages(session, (0.0, self.length()));
         let captions = || pages.iter().flat_map(|page| &page.captions);
-        let sending = |&place: &u32| {
-            let arrow = &self.event_layout.arrows[place as usize];
+        let sending = |&index: &u32| {
+            let arrow = &self.event_layout.arrows[index as usize];
             (arrow.from, arrow.event)
         };
         let is_news = |text: &Text| {
             match text.about {
-            About::Arrow(place) => !captions().any(|label| {
-                matches!(&label.text.owner, Owner::Arrows(places) if places.iter().any(|it| sending(it) == sending(&place)))
+            About::Arrow(index) => !captions().any(|label| {
+                matches!(&label.text.owner, Owner::Arrows(places) if places.iter().any(|it| sending(it) == sending(&index)))
  && label.text.wordings == text.wordings
                     && self.has_reached(label, told.now)
             }),

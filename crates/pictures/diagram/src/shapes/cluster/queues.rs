@@ -66,11 +66,11 @@ impl Painter<'_> {
             .target(Target::Lane(node))
             .title(self.queue_words(node, (depth, busy)));
         let class = if depth > MAX_DRAWN_SLOTS { "queued long" } else { "queued" };
-        for place in 0..depth.min(MAX_DRAWN_SLOTS) {
-            let right = head - place as f64 * SLOT_WIDTH_EM * text;
+        for index in 0..depth.min(MAX_DRAWN_SLOTS) {
+            let right = head - index as f64 * SLOT_WIDTH_EM * text;
             let (one, other) =
                 (at(right - SLOT_WIDTH_EM * text + 1.0, top + 2.0), at(right - 1.0, top + text * 1.1 - 2.0));
-            pen.rect(format!("{node}-queued-{place}"), class, one, other, 1.0);
+            pen.rect(format!("{node}-queued-{index}"), class, one, other, 1.0);
         }
         for worker in 0..busy.min(MAX_DRAWN_WORKERS) {
             let centre = at(head + (worker as f64 + 0.8) * WORKER_WIDTH_EM * text, top + text * 0.55);

@@ -24,12 +24,12 @@ impl Painter<'_> {
     pub(super) fn take_marks(&mut self, cuts: &[Cut], flights: &[Flight]) {
         let text = self.view.text_px;
         let nodes = self.places.nodes.clone();
-        for (number, &(node, place)) in nodes.iter().enumerate() {
-            self.occupancy.take(self.area_of((node, place)));
+        for (number, &(node, index)) in nodes.iter().enumerate() {
+            self.occupancy.take(self.area_of((node, index)));
             for &(_, other) in
                 nodes[..number.min(self.places.servers)].iter().filter(|_| nodes.len() <= FEW_NODES)
             {
-                self.occupancy.add(Kind::Lane, line(place, other).padded(0.0, text * 0.6), None);
+                self.occupancy.add(Kind::Lane, line(index, other).padded(0.0, text * 0.6), None);
             }
         }
         for flight in flights {

@@ -40,8 +40,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, intervals: &Intervals) {
         canvas.text("name halo", at(x, y - 0.7 * em), Anchor::Middle, name);
     }
     let highest = rows.iter().flat_map(|row| &row.bars).map(|bar| bar.2).fold(3, u32::max);
-    for (place, row) in rows.iter().enumerate() {
-        let middle = top + (place as f64 + 0.5) * height;
+    for (index, row) in rows.iter().enumerate() {
+        let middle = top + (index as f64 + 0.5) * height;
         canvas.text("name", at(axis.left - 0.8 * em, middle), Anchor::End, &row.name);
         spans(canvas, row, &axis, (middle, height - 0.7 * em), highest);
         points(canvas, row, &axis, if row.intervals.is_empty() { middle } else { middle + 1.2 * em });

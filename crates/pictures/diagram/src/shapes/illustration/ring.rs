@@ -80,12 +80,12 @@ fn badge(canvas: &mut Canvas<'_>, centre: Place, node: NodeId) {
 fn legend(canvas: &mut Canvas<'_>, ring: &Ring, x: f64) {
     let em = canvas.em;
     let (top, row) = canvas.rows(ring.legend.len() + 1, (1.9, 2.5), (0.5, 0.5));
-    let y = |place: usize| top + (place as f64 + 0.5) * row;
-    for (place, (node, text)) in ring.legend.iter().enumerate() {
+    let y = |index: usize| top + (index as f64 + 0.5) * row;
+    for (index, (node, text)) in ring.legend.iter().enumerate() {
         let more = (canvas.text_width(&canvas.name(*node)) - em).max(0.0);
-        badge(canvas, at(x + more / 2.0, y(place)), *node);
+        badge(canvas, at(x + more / 2.0, y(index)), *node);
         let left = x + more + 1.3 * em;
-        canvas.text("word", at(left, y(place)), Anchor::Start, &canvas.shortened(text, canvas.width - left));
+        canvas.text("word", at(left, y(index)), Anchor::Start, &canvas.shortened(text, canvas.width - left));
     }
     if (1..=MAX_NAMED).contains(&ring.keys.len()) {
         let has_moved = ring.keys.iter().any(|key| key.has_moved);

@@ -127,13 +127,13 @@ fn in_columns<'a>(canvas: &mut Canvas<'_>, tiers: &'a [Tier], depths: &[usize]) 
     for (column, box_width) in columns.iter().zip(boxes) {
         let (slot, right) = (height / column.len() as f64, x + box_width);
         let right = if has_queue(column) { right + queue_width } else { right };
-        for (place, &tier) in column.iter().enumerate() {
+        for (index, &tier) in column.iter().enumerate() {
             let Tier { members, facts, has_queue, .. } = &tiers[tier];
             let fits = members.len() as f64 * STATION_HEIGHT_EM * em <= slot - facts_height;
             let is_split = fits && !members.iter().any(|member| member.node.is_client());
             let groups = members.chunks(if is_split { 1 } else { members.len().max(1) });
             let pitch = ((slot - facts_height) / groups.len() as f64).min(5.5 * em);
-            let mut y = place as f64 * slot + (slot - facts_height - pitch * (groups.len() + 1) as f64) / 2.0;
+            let mut y = index as f64 * slot + (slot - facts_height - pitch * (groups.len() + 1) as f64) / 2.0;
             let queue_width = if *has_queue { queue_width } else { 0.0 };
             for members in groups {
                 y += pitch;
@@ -212,13 +212,13 @@ fn station(canvas: &mut Canvas<'_>, station: &Station<'_>, tier: &Tier) {
     canvas.text("name halo alarm", at(centre.along, centre.across - 1.55 * em), Anchor::Middle, &note);
     let working: Vec<Patience> = members.iter().flat_map(|member| &member.working).copied().collect();
     let room = (box_width / em / DOT_SPACING_EM) as usize;
-    for (place, &patience) in working.iter().take(room).enumerate() {
+    for (index, &patience) in working.iter().take(room).enumerate() {
         let dot = at(
-            entry.along + queue_width + (place as f64 + 0.7) * DOT_SPACING_EM * em,
+            entry.along + queue_width + (index as f64 + 0.7) * DOT_SPACING_EM * em,
             centre.across + 1.45 * em,
         );
         request(canvas, dot, patience);
-        if place + 1 == room && working.len() > room {
+        if index + 1 == room && working.len() > room {
             canvas.text("muted", at(dot.along + 0.5 * em, dot.across + 0.1 * em), Anchor::Start, "+");
         }
     }

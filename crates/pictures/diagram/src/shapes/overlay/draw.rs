@@ -241,9 +241,9 @@ impl Context<'_> {
             .arrows
             .iter()
             .copied()
-            .filter(|&place| is_own(&layout.event_layout.arrows[place as usize]))
+            .filter(|&index| is_own(&layout.event_layout.arrows[index as usize]))
             .collect();
-        let drawn = own.iter().filter(|&&place| !layout.event_layout.arrows[place as usize].folded).count();
+        let drawn = own.iter().filter(|&&index| !layout.event_layout.arrows[index as usize].folded).count();
         Some(Chunk { arrows: own, drawn, ..all.clone() })
     }
 
@@ -259,7 +259,7 @@ impl Context<'_> {
         let (layout, moment) = (self.overlay.layout(side), self.moment(side));
         let unit = layout.view.text_px / 12.0;
         for own in chunks.iter().filter_map(|&chunk| self.own_arrows(side, chunk)) {
-            let arrows = own.arrows.iter().map(|&place| &layout.event_layout.arrows[place as usize]);
+            let arrows = own.arrows.iter().map(|&index| &layout.event_layout.arrows[index as usize]);
             for arrow in arrows.filter(|arrow| moment.is_under_way(arrow)) {
                 arrows::under_way(pen, moment, &layout.lanes, &layout.event_layout, arrow, unit);
             }
@@ -384,10 +384,10 @@ impl Context<'_> {
                 else {
                     return;
                 };
-                let place = layout.view.flow.place(x, y);
-                pen.circle("selected", "selected", place, 7.0 * unit).target(Target::Event(id));
+                let index = layout.view.flow.place(x, y);
+                pen.circle("selected", "selected", index, 7.0 * unit).target(Target::Event(id));
                 if let Some(lane) = layout.nodes.index(id.node) {
-                    event_mark(pen, moment, (lane, id, event), place, unit, "");
+                    event_mark(pen, moment, (lane, id, event), index, unit, "");
                 }
             }
             Some(Selected::Message(id)) => {

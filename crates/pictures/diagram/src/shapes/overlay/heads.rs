@@ -56,10 +56,10 @@ pub(super) fn draw(pen: &mut Pen, two: RunPair<'_>, layouts: [&Layout; 2], now: 
         pen.rect(format!("{node}-hit"), "head-hit", from, to, 0.0).target(Target::Lane(node));
         let name_class = format!("{} in-both", Class::HeadName);
         let name = (name_class.as_str(), name);
-        for (place, (class, content)) in std::iter::once(name).chain(lines).enumerate() {
-            let has_sign = place > 0 && !is_same;
-            let Some(words) = words(layout, across, place, has_sign, &content) else { continue };
-            pen.words(format!("{node}-{place}"), class, &words)
+        for (index, (class, content)) in std::iter::once(name).chain(lines).enumerate() {
+            let has_sign = index > 0 && !is_same;
+            let Some(words) = words(layout, across, index, has_sign, &content) else { continue };
+            pen.words(format!("{node}-{index}"), class, &words)
                 .target(Target::Lane(node))
                 .title(title.clone());
         }
@@ -67,16 +67,16 @@ pub(super) fn draw(pen: &mut Pen, two: RunPair<'_>, layouts: [&Layout; 2], now: 
 }
 
 /// Places one line of a head, where line 0 is the name. `None` if the line does not fit.
-fn words(layout: &Layout, across: f64, place: usize, has_sign: bool, content: &str) -> Option<PlacedText> {
+fn words(layout: &Layout, across: f64, index: usize, has_sign: bool, content: &str) -> Option<PlacedText> {
     let text = layout.view.text_px;
-    let size = if place == 0 { text * 1.25 } else { text };
+    let size = if index == 0 { text * 1.25 } else { text };
     let (x, y, room, anchor) = match layout.view.flow {
         Flow::LeftToRight => {
-            let y = across + text * (1.2 * place as f64 - 0.5);
+            let y = across + text * (1.2 * index as f64 - 0.5);
             (text * 0.9, y, layout.gutter - text * 1.2, Anchor::Start)
         }
         Flow::TopToBottom => {
-            let y = text * [1.5, 2.8, 3.9][place.min(2)];
+            let y = text * [1.5, 2.8, 3.9][index.min(2)];
             (across, y, layout.lanes.gap - text * 0.3, Anchor::Middle)
         }
     };
@@ -87,6 +87,6 @@ fn words(layout: &Layout, across: f64, place: usize, has_sign: bool, content: &s
         .into_iter()
         .find(|content| width(content, size) <= room)
         .or_else(|| shorten(content, size, room))?;
-    let fits = layout.view.flow == Flow::TopToBottom || layout.lanes.gap > text * 1.2 * (place + 1) as f64;
+    let fits = layout.view.flow == Flow::TopToBottom || layout.lanes.gap > text * 1.2 * (index + 1) as f64;
     fits.then_some(PlacedText { x, y, anchor, rotate: 0.0, size, bold: false, content })
 }

@@ -57,11 +57,16 @@ pub(super) fn draw(
         if a >= b {
             continue;
         }
-        for (place, span) in spans(line, &layout.event_layout, lane, (a, b)).into_iter().enumerate() {
+        for (position, span) in spans(line, &layout.event_layout, lane, (a, b)).into_iter().enumerate() {
             let (class, _) = look(line, span.status);
-            pen.line(format!("{node}-{place}"), class_of(class), at(span.from, across), at(span.to, across))
-                .target(Target::Lane(node))
-                .title(status_text(moment.session, &node.to_string(), line, span.status));
+            pen.line(
+                format!("{node}-{position}"),
+                class_of(class),
+                at(span.from, across),
+                at(span.to, across),
+            )
+            .target(Target::Lane(node))
+            .title(status_text(moment.session, &node.to_string(), line, span.status));
         }
         for lane_span in layout
             .lane_spans

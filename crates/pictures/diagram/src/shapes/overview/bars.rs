@@ -83,8 +83,8 @@ fn count_events_before(line: &Lane, at: Instant, known: usize) -> usize {
 
 /// The hue of a node's epoch after its first `events` events.
 fn hue_at(line: &Lane, events: usize) -> Option<u8> {
-    let place = line.statuses.partition_point(|&(from, _)| from as usize <= events);
-    line.statuses[..place].last()?.1?.epoch.map(hue)
+    let index = line.statuses.partition_point(|&(from, _)| from as usize <= events);
+    line.statuses[..index].last()?.1?.epoch.map(hue)
 }
 
 /// Rounds up to one significant digit, or to 15, 150, … where that is closer.

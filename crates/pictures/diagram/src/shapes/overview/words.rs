@@ -155,8 +155,8 @@ impl<'a> Words<'a> {
         for (lane, across) in viewport.lanes() {
             let node = viewport.layout.nodes.at(lane);
             let Some(line) = viewport.moment.trace.lane(node) else { continue };
-            for (place, from, _) in changes(line, viewport) {
-                let status = line.statuses[place].1.filter(|status| status.weight == Weight::Thick);
+            for (index, from, _) in changes(line, viewport) {
+                let status = line.statuses[index].1.filter(|status| status.weight == Weight::Thick);
                 let Some(status) = status.filter(|_| (viewport.window.0..=viewport.known).contains(&from))
                 else {
                     continue;
@@ -172,7 +172,7 @@ impl<'a> Words<'a> {
                     self.occupancy.add(Kind::Text, area.padded(em, 0.0), None);
                     self.areas.push(area);
                     self.labels
-                        .words(format!("{node} {place}"), "role-word", &words)
+                        .words(format!("{node} {index}"), "role-word", &words)
                         .hue(status.epoch.map(hue));
                 }
             }

@@ -105,29 +105,29 @@ impl Layout {
             .more
             .iter()
             .enumerate()
-            .filter(|&(place, &node)| place < LANES as usize || Some(node) == acting);
+            .filter(|&(index, &node)| index < LANES as usize || Some(node) == acting);
         rows.extend(more.map(|(_, &node)| (Row { node, ..tail.rows[0] }, tail.cells(session, node, now))));
 
-        let cells = |place: usize| &rows[place].1.0;
-        let rank = |place: usize| {
+        let cells = |index: usize| &rows[index].1.0;
+        let rank = |index: usize| {
             let changed =
-                cells(place).iter().flatten().flat_map(|cell| &cell.pieces).any(|piece| piece.changed);
+                cells(index).iter().flatten().flat_map(|cell| &cell.pieces).any(|piece| piece.changed);
             let counts = tail
                 .survey
                 .subjects
                 .iter()
-                .zip(cells(place))
+                .zip(cells(index))
                 .any(|(subject, cell)| subject.is_count && cell.is_some());
-            let is_distinct = (0..place).all(|earlier| !is_same_state(cells(earlier), cells(place)));
-            (changed && Some(rows[place].0.node) == acting, counts, is_distinct, changed, rows.len() - place)
+            let is_distinct = (0..index).all(|earlier| !is_same_state(cells(earlier), cells(index)));
+            (changed && Some(rows[index].0.node) == acting, counts, is_distinct, changed, rows.len() - index)
         };
-        let mut ranked: Vec<_> = (0..rows.len()).map(|place| (rank(place), rows[place].0.node)).collect();
+        let mut ranked: Vec<_> = (0..rows.len()).map(|index| (rank(index), rows[index].0.node)).collect();
         sort_by_key(&mut ranked, |it| it.0);
         let is_kept = |node: NodeId| ranked.iter().rev().take(tail.rows.len()).any(|it| it.1 == node);
 
         rows.retain(|(row, _)| is_kept(row.node));
-        for ((row, _), place) in rows.iter_mut().zip(&tail.rows) {
-            *row = Row { node: row.node, ..*place };
+        for ((row, _), index) in rows.iter_mut().zip(&tail.rows) {
+            *row = Row { node: row.node, ..*index };
         }
         let nodes = tail.rows.iter().map(|row| row.node).chain(tail.more.iter().copied());
         nodes.filter(|&node| !is_kept(node)).collect()

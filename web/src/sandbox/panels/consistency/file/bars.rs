@@ -54,18 +54,18 @@ pub fn Bars(props: &BarsProps) -> Html {
         along: (at.0 - VIEWPORT_STEP_PX, at.0 + wide + VIEWPORT_STEP_PX * 2.0),
         across: (at.1 - VIEWPORT_STEP_PX, at.1 + high + VIEWPORT_STEP_PX * 2.0),
     };
-    let bar = |place: u32| calls.bar(place, zoom);
+    let bar = |index: u32| calls.bar(index, zoom);
     let marks = use_memo((props.chosen.clone(), zoom, props.text_px), |&(ref chosen, zoom, _)| {
         chosen
             .as_ref()
-            .map(|chosen| proof(chosen, &|place| calls.along(order.operation(place), zoom)))
+            .map(|chosen| proof(chosen, &|index| calls.along(order.operation(index), zoom)))
             .unwrap_or_default()
     });
     // Scroll the selected verdict's evidence into view.
     use_effect_with(props.chosen.clone(), {
         let (node, calls, marks, zoom) = (node.clone(), calls.clone(), marks.clone(), zoom);
         move |_| {
-            let reached = reach(&marks, &|place| calls.bar(place, zoom));
+            let reached = reach(&marks, &|index| calls.bar(index, zoom));
             if let (Some(element), Some((from, to))) = (node.cast::<Element>(), reached) {
                 let room = f64::from(element.client_width());
                 let observed = f64::from(element.scroll_left());

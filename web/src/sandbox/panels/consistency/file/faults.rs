@@ -24,8 +24,8 @@ impl Order {
     }
 
     /// Maps the index of an operation endpoint to its index in the merged sequence.
-    pub fn operation(&self, place: u32) -> u32 {
-        place + self.faults.partition_point(|&before| before <= place) as u32
+    pub fn operation(&self, index: u32) -> u32 {
+        index + self.faults.partition_point(|&before| before <= index) as u32
     }
 
     /// Lays out the faults' bars from lane `first` on, giving overlapping faults separate lanes. Also returns the

@@ -35,8 +35,8 @@ pub fn System(props: &SystemProps) -> Html {
     let form = Form { actions: &actions, scenario: &props.scenario, wrong: &props.wrong };
     let editor = Editor { form: &form, system: description(&props.scenario) };
     let tiers = items(&editor.system["tiers"]);
-    let adding = |label: &'static str, sign: Sign, place: usize, change: fn(&mut Value)| {
-        let (from, added) = (added.map_or(place, |from| from.min(place)), added.setter());
+    let adding = |label: &'static str, sign: Sign, index: usize, change: fn(&mut Value)| {
+        let (from, added) = (added.map_or(index, |from| from.min(index)), added.setter());
         editor.button(sign, (label, label.to_owned()), move |system| {
             added.set(Some(from));
             change(system);
@@ -50,7 +50,7 @@ pub fn System(props: &SystemProps) -> Html {
                 <summary><b>{ "clients" }</b>{ format!(" → {first}") }</summary>
                 { editor.object("/clients", CALL) }
             </details>
-            <div>{ for (0..tiers.len()).map(|place| editor.tier(place, added.is_some_and(|from| place >= from))) }</div>
+            <div>{ for (0..tiers.len()).map(|index| editor.tier(index, added.is_some_and(|from| index >= from))) }</div>
             <div class="row">
                 { adding("Add a tier", Sign::Plus, tiers.len(), add_tier) }
                 { adding("Start afresh", Sign::Reset, 0, |system| *system = json!({ "clients": {}, "tiers": [{ "name": "server" }] })) }
@@ -100,8 +100,8 @@ impl Editor<'_> {
         html! { <>{ Button::new(sign, label, onclick).text(text.to_owned()).class("small-button").html() }{ wrong }</> }
     }
 
-    fn tier(&self, place: usize, open: bool) -> Html {
-        let path = format!("/tiers/{place}");
+    fn tier(&self, index: usize, open: bool) -> Html {
+        let path = format!("/tiers/{index}");
         let tier = self.at(&path);
         let (name, count) = (name(tier), tier["count"].as_u64().filter(|&count| count > 1));
         let callees: Vec<&str> =
@@ -109,13 +109,13 @@ impl Editor<'_> {
         let count = count.map(|count| format!(" × {count}")).unwrap_or_default();
         let arrow = if callees.is_empty() { "" } else { " → " };
         html! {
-            <details key={place} class="tier" data-tier={name.to_owned()} {open}>
+            <details key={index} class="tier" data-tier={name.to_owned()} {open}>
                 <summary><b translate="no">{ name }</b>{ format!("{count}{arrow}{}", callees.join(", ")) }</summary>
                 { self.object(&path, TIER) }
                 <div class="row" hidden={items(&self.system["tiers"]).len() < 2}>
-                    { self.button(Sign::Cross, ("Remove tier", format!("Remove tier {name}")), move |system| remove_tier(system, place)) }
-                    if place > 0 {
-                        { self.button(Sign::Up, ("Move up", format!("Move up: {name}")), move |system| raise_tier(system, place)) }
+                    { self.button(Sign::Cross, ("Remove tier", format!("Remove tier {name}")), move |system| remove_tier(system, index)) }
+                    if index > 0 {
+                        { self.button(Sign::Up, ("Move up", format!("Move up: {name}")), move |system| raise_tier(system, index)) }
                     }
                 </div>
             </details>
@@ -149,11 +149,11 @@ impl Editor<'_> {
     /// The calls or the classes of a tier.
     fn list(&self, path: &str, field: &'static Field, (item, fields): (&str, &'static [Field])) -> Html {
         let (list, owner) = (items(&self.at(path)[field.name]), name(self.at(path)));
-        let one = |place: usize| {
-            let (own, path) = (format!("{path}/{}/{place}", field.name), path.to_owned());
-            let title = format!("{item} {} of {owner}", place + 1);
+        let one = |index: usize| {
+            let (own, path) = (format!("{path}/{}/{index}", field.name), path.to_owned());
+            let title = format!("{item} {} of {owner}", index + 1);
             let remove = move |system: &mut Value| {
-                edit_list(system, &path, field.name, |list| drop(list.remove(place)))
+                edit_list(system, &path, field.name, |list| drop(list.remove(index)))
             };
             html! {
                 <fieldset class="item">
@@ -228,10 +228,10 @@ fn add_tier(system: &mut Value) {
 }
 
 /// Removes a tier, and the calls to it.
-fn remove_tier(system: &mut Value, place: usize) {
-    let gone = name(&system["tiers"][place]).to_owned();
+fn remove_tier(system: &mut Value, index: usize) {
+    let gone = name(&system["tiers"][index]).to_owned();
     edit_list(system, "", "tiers", |tiers| {
-        tiers.remove(place);
+        tiers.remove(index);
         for tier in tiers {
             edit_list(tier, "", "calls", |calls| calls.retain(|call| call["to"] != gone));
         }
@@ -240,12 +240,12 @@ fn remove_tier(system: &mut Value, place: usize) {
 }
 
 /// Swaps a tier with the one before it, which moves its lanes up. The clients keep calling the same tier.
-fn raise_tier(system: &mut Value, place: usize) {
+fn raise_tier(system: &mut Value, index: usize) {
     let first = Value::from(name(&system["tiers"][0]));
-    if let Some(clients) = system["clients"].as_object_mut().filter(|_| place == 1) {
+    if let Some(clients) = system["clients"].as_object_mut().filter(|_| index == 1) {
         clients.entry("to").or_insert(first);
     }
-    edit_list(system, "", "tiers", |tiers| tiers.swap(place - 1, place));
+    edit_list(system, "", "tiers", |tiers| tiers.swap(index - 1, index));
 }
 
 /// Renames all references to tier `from`, or removes them if `to` is `None`.

@@ -47,8 +47,8 @@ fn causes(ops: &[Op<'_>], first: &Op<'_>, second: &Op<'_>) -> bool {
 /// Whether some order that keeps `precedes` lets each read return the last write.
 fn has_order(ops: &[Op<'_>], precedes: impl Fn(&Op<'_>, &Op<'_>) -> bool) -> bool {
     let is_legal = |order: &[&Op<'_>]| {
-        order.iter().enumerate().all(|(place, op)| {
-            let last = order[..place].iter().rfind(|it| it.is_write && it.register == op.register);
+        order.iter().enumerate().all(|(index, op)| {
+            let last = order[..index].iter().rfind(|it| it.is_write && it.register == op.register);
             op.is_write || op.value == last.map_or("nil", |write| write.value)
         })
     };
