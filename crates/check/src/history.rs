@@ -5,7 +5,7 @@ use serde_json::Value;
 
 /// The argument that marks a final `read`, which must see all earlier writes even if other reads may be stale
 /// (Maelstrom's `:final? true`).
-pub const FINAL: &str = "final";
+pub(crate) const FINAL: &str = "final";
 
 /// The error of a `cas` that ran and found another value. Any other failed `cas` may not have run at all.
 pub const CAS_MISMATCH: &str = "cas-mismatch";

@@ -51,7 +51,7 @@ mod judge;
 mod objects;
 mod value;
 
-pub use history::{CAS_MISMATCH, FINAL, History, OpStatus, Operation};
+pub use history::{CAS_MISMATCH, History, OpStatus, Operation};
 pub use judge::{BadHistory, Budget, Question, Report, judge};
 pub use model::{Data, Model, UnknownName};
 pub use verdict::{Edge, Evidence, Point, Relation, Verdict};

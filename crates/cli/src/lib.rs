@@ -12,6 +12,8 @@
 //!
 //! Only results go to stdout. The exit code is 0 on success, 1 if an invariant or a promised model was violated, 2 for bad input (explained in
 //! one line on stderr), and 3 if the run was not finished.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod args;
 mod clients;

@@ -42,7 +42,7 @@ pub use self::assumptions::{
 pub use self::choice::{Choice, Intervention};
 pub use self::played::Runs;
 pub use self::search::{
-    AnySearch, Counterexample, Growth, Limits, Order, Progress, Report, Search, Strategy, WALK,
+    AnySearch, Counterexample, Growth, Limits, Order, Progress, Report, Search, Strategy,
 };
 pub use self::space::{AnySpace, NEVER_STUCK, Space, TooBig, supports};
 pub use self::start::{AnyStart, Start};

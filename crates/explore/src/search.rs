@@ -49,7 +49,7 @@ pub enum Order {
 }
 
 /// The maximum number of states in a random walk if no depth limit is set.
-pub const WALK: u32 = 1_000;
+pub(crate) const WALK: u32 = 1_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Strategy {

@@ -104,10 +104,6 @@ impl<P: Protocol> Run<P> {
     pub fn run_until(&mut self, until: Ns, max_events: u64) -> Progress {
         self.engine.compute(until, max_events)
     }
-
-    pub fn monitor_names(&self) -> Vec<&'static str> {
-        self.engine.monitors()
-    }
 }
 
 /// The states of all nodes at a movable playhead. A step forward replays one activation; a jump, up to a few dozen per

@@ -25,15 +25,15 @@ pub const MAX_RATE: u32 = 10_000_000;
 pub const MAX_UNTIL: Ns = Ns::s(3_600);
 pub const MAX_ENTRIES: usize = 10_000;
 /// The maximum total of links that a script's partitions cut. Splitting 1,000 nodes in half cuts 500,000.
-pub const MAX_CUT_LINKS: u64 = 2_000_000;
+pub(crate) const MAX_CUT_LINKS: u64 = 2_000_000;
 /// The maximum clock offset in either direction, in ns: ten years.
 pub const MAX_OFFSET: i64 = 315_360_000_000_000_000;
 /// In bytes per second.
-pub const MAX_BANDWIDTH: u64 = 1_000_000_000_000;
+pub(crate) const MAX_BANDWIDTH: u64 = 1_000_000_000_000;
 /// The maximum queue length of a link, in messages.
-pub const MAX_QUEUE: u32 = 1_000_000;
+pub(crate) const MAX_QUEUE: u32 = 1_000_000;
 /// The maximum number of samples in an empirical latency distribution.
-pub const MAX_MEASURED: usize = 1_000;
+pub(crate) const MAX_MEASURED: usize = 1_000;
 /// The maximum number of draws for random faults. About an eighth of them become faults.
 const MAX_DRAWS: u64 = 400_000;
 /// The maximum length of a text field in a script entry, in bytes.

@@ -2,16 +2,18 @@
 //!
 //! Read `route.rs` and `app.rs` first, which pick the page, and then `lab/page.rs`, which mounts the sandbox beside a lab's text. `slide` draws
 //! the beats of a presented lab or lecture, and `reader/progress.rs` stores the reader's answers.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 #![deny(clippy::unwrap_used)]
 
 pub mod app;
 pub mod base;
-pub mod class;
+mod class;
 mod end;
 pub mod home;
 pub mod lab;
-pub mod lectures;
+mod lectures;
 mod manual;
 pub mod reader;
 mod route;

@@ -8,13 +8,13 @@ use crate::reader::review::Review;
 use crate::reader::short;
 use crate::reader::way::Course;
 
-pub const HOMEWORK: &str = "homework";
-pub const PROGRAM: &str = "program/";
-pub const LECTURES: &str = "lectures";
+pub(crate) const HOMEWORK: &str = "homework";
+pub(crate) const PROGRAM: &str = "program/";
+pub(crate) const LECTURES: &str = "lectures";
 /// The route prefixes for a topic's drill (`PRACTICE`), its missed cases (`REVIEW`), and one fixed question
 /// (`QUESTION`). `REVIEW` alone asks the missed cases of all topics.
-pub const PRACTICE: &str = "practice";
-pub const REVIEW: &str = "review";
+pub(crate) const PRACTICE: &str = "practice";
+pub(crate) const REVIEW: &str = "review";
 pub const QUESTION: &str = "question";
 
 /// A page under `labs/`. One with subpages, such as the manual, gets the whole `path` and parses it itself.

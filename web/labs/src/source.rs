@@ -120,7 +120,7 @@ pub fn chosen(files: &FileList, open: Callback<Opening>) {
     Source::Files(class::listed(files)).open(open);
 }
 
-pub fn lab_of_address() -> Option<String> {
+pub(crate) fn lab_of_address() -> Option<String> {
     let href = window().location().href().ok()?;
     Url::new(&href).ok()?.search_params().get("lab").filter(|path| !path.is_empty())
 }

@@ -1,5 +1,7 @@
 //! The page's WebAssembly entry point. Depending on the URL, it starts the welcome, the sandbox, an embedded diagram,
 //! the presenter window or the labs. Continue with `web/src/lib.rs`.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod golden;
 mod worker;

@@ -40,11 +40,11 @@ fn field_value(target: Option<EventTarget>) -> String {
     lightcone_decode::without_bom(&text).to_owned()
 }
 
-pub fn has_focus(element: &HtmlElement) -> bool {
+pub(crate) fn has_focus(element: &HtmlElement) -> bool {
     document().active_element().is_some_and(|active| active == **element)
 }
 
-pub fn is_on_button(event: &Event) -> bool {
+pub(crate) fn is_on_button(event: &Event) -> bool {
     event
         .target()
         .and_then(|target| target.dyn_into::<HtmlElement>().ok())
@@ -76,7 +76,7 @@ pub fn focus(selector: &str) {
     }
 }
 
-pub fn let_go(event: &Event) {
+pub(crate) fn let_go(event: &Event) {
     let element = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
     if let Some(element) = element {
         let _ = element.blur();
@@ -143,7 +143,7 @@ pub fn labs() -> &'static str {
 }
 
 /// Returns the window's size in px, or 960 × 540 in a hidden frame, which has no size.
-pub fn window_size() -> (f64, f64) {
+pub(crate) fn window_size() -> (f64, f64) {
     let px = |size: Result<JsValue, _>| size.ok().and_then(|size| size.as_f64()).unwrap_or(0.0);
     let size = (px(window().inner_width()), px(window().inner_height()));
     if size.0 > 0.0 && size.1 > 0.0 { size } else { (960.0, 540.0) }
@@ -154,7 +154,7 @@ pub fn fragment() -> String {
     window().location().hash().unwrap_or_default()
 }
 
-pub fn is_reloaded() -> bool {
+pub(crate) fn is_reloaded() -> bool {
     let get = |object: JsValue, name: &str| Reflect::get(&object, &name.into()).ok();
     let kind = ["performance", "navigation", "type"].into_iter().try_fold(window().into(), get);
     // `PerformanceNavigation.TYPE_RELOAD`
@@ -167,7 +167,7 @@ pub fn is_framed() -> bool {
 }
 
 /// Whether the page is a file from *Save as HTML*.
-pub fn is_saved_file() -> bool {
+pub(crate) fn is_saved_file() -> bool {
     document().document_element().is_some_and(|page| page.has_attribute("data-run"))
 }
 
@@ -213,7 +213,7 @@ fn call_ignoring_rejection(target: &JsValue, method: &str) -> bool {
     true
 }
 
-pub fn fills_screen() -> bool {
+pub(crate) fn fills_screen() -> bool {
     document().fullscreen_element().is_some()
 }
 

@@ -54,7 +54,7 @@ async fn not_html(
     .map_err(str::to_owned)
 }
 
-pub async fn fetch_text(address: &str, cache: RequestCache) -> Result<String, &'static str> {
+pub(crate) async fn fetch_text(address: &str, cache: RequestCache) -> Result<String, &'static str> {
     let text = JsFuture::from(respond(address, cache).await?.text().map_err(|_| SILENT)?).await;
     text.ok().and_then(|text| text.as_string()).ok_or(SILENT)
 }

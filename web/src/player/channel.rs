@@ -110,7 +110,7 @@ pub fn use_channel(
 }
 
 /// Opens the presenter window for this channel number. Returns `false` if the browser blocks it.
-pub fn open_window(number: u64) -> bool {
+pub(crate) fn open_window(number: u64) -> bool {
     let address = format!("{}?notes={number}", dom::home());
     let features = "popup,width=900,height=640";
     let opened = window().open_with_url_and_target_and_features(&address, "lightcone-notes", features);

@@ -26,7 +26,7 @@ use crate::state::{gesture, words};
 
 lazy::chunk! {
     /// The audience's caption, the full-screen overlays, and the channel to the presenter window.
-    pub static STAGE: stage(StageProps) = |props| html! { <Stage ..props.clone() /> };
+    pub(crate) static STAGE: stage(StageProps) = |props| html! { <Stage ..props.clone() /> };
 }
 
 #[component]

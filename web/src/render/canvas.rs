@@ -109,7 +109,7 @@ pub fn paint(
 }
 
 /// Draws layers with the context's current transform.
-pub fn paint_on(context: &CanvasRenderingContext2d, layers: &[Layer], paints: &mut Paints) {
+pub(crate) fn paint_on(context: &CanvasRenderingContext2d, layers: &[Layer], paints: &mut Paints) {
     for layer in layers {
         for shape in layer.shapes.iter() {
             if let Some(paint) = paints.of(layer.name, shape) {

@@ -8,11 +8,11 @@ pub fn class(epoch: Option<u64>) -> Option<String> {
 }
 
 /// Like [`class`], for an epoch of a run.
-pub fn class_in(session: &dyn Session, epoch: Option<u64>) -> Option<String> {
+pub(crate) fn class_in(session: &dyn Session, epoch: Option<u64>) -> Option<String> {
     class(ordinal(session, epoch))
 }
 
 /// The colour class of a host in an imported log. `None` in a simulated run.
-pub fn host_class(session: &dyn Session, node: NodeId) -> Option<String> {
+pub(crate) fn host_class(session: &dyn Session, node: NodeId) -> Option<String> {
     class(host_hue(session, node).map(u64::from))
 }

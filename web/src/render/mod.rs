@@ -4,4 +4,4 @@ pub mod canvas;
 pub mod chart;
 pub mod epoch;
 pub mod layer;
-pub mod target;
+pub(crate) mod target;

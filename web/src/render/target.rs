@@ -8,7 +8,7 @@ use lightcone_sim::trace::{Cause, Trace};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, MouseEvent};
 
-pub const ATTRIBUTE: &str = "data-target";
+pub(crate) const ATTRIBUTE: &str = "data-target";
 
 /// A target as text: `event A:12`.
 pub fn to_text(target: &Target) -> String {
@@ -49,7 +49,7 @@ fn op(text: &str, trace: &Trace) -> Option<OpId> {
     trace.ops().map(|op| op.id).find(|id| id.to_string() == text)
 }
 
-pub fn is_in_heads(target: Option<EventTarget>) -> bool {
+pub(crate) fn is_in_heads(target: Option<EventTarget>) -> bool {
     let element = target.and_then(|target| target.dyn_into::<Element>().ok());
     element.is_some_and(|element| element.closest("svg.heads").is_ok_and(|heads| heads.is_some()))
 }

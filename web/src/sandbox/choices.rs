@@ -57,7 +57,7 @@ pub fn choices(actions: &Actions, doc: &OpenDocument) -> Html {
 }
 
 /// Focuses the next or previous choice, in the first list that has any.
-pub fn focus_choice(is_down: bool) {
+pub(crate) fn focus_choice(is_down: bool) {
     let lists = [
         ".sheet .inbox-choice:enabled",
         ".inbox-choice:enabled",

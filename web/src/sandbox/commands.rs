@@ -28,7 +28,7 @@ use crate::state::view_state::ViewAction;
 use crate::state::words;
 
 #[hook]
-pub fn use_commands(actions: &Actions, has_keys: bool) {
+pub(crate) fn use_commands(actions: &Actions, has_keys: bool) {
     let keyless = use_store(&actions.preferences).keyless;
     let run = use_callback(actions.clone(), |command, actions| execute(actions, command));
     use_keys(has_keys.then_some(run), keyless);

@@ -5,7 +5,7 @@
 
 pub mod ask;
 pub mod chart;
-pub mod choices;
+pub(crate) mod choices;
 pub mod commands;
 pub mod demos;
 pub mod diagram;
@@ -18,8 +18,8 @@ pub mod open;
 pub mod panels;
 pub mod parts;
 pub mod pictures;
-pub mod pointing;
-pub mod popped;
+pub(crate) mod pointing;
+pub(crate) mod popped;
 pub mod program;
 pub mod puzzle;
 pub mod rule;
@@ -27,7 +27,7 @@ pub mod sketch;
 mod story;
 pub mod top;
 pub mod topics;
-pub mod transport;
+pub(crate) mod transport;
 pub mod views;
 
 use std::rc::Rc;
@@ -90,7 +90,7 @@ pub struct Embedding {
 
 /// The sandbox's root component. Fills its positioned parent, and handles keyboard shortcuts for the whole page.
 #[component]
-pub fn Sandbox(SandboxProps { actions, embedding }: &SandboxProps) -> Html {
+pub(crate) fn Sandbox(SandboxProps { actions, embedding }: &SandboxProps) -> Html {
     // If the sandbox fills the window, the first render need not wait for a measurement.
     let size = use_size(&actions.root).or_else(|| actions.config.fills_window.then(dom::window_size));
     use_commands(actions, embedding.is_none());

@@ -24,7 +24,7 @@ const HIGHLIGHT_ATTRIBUTE: &str = "data-pointed";
 /// Links the diagram in `node` to the lab's focus links, unless `is_off` is set. Searches for their subjects in `span`
 /// first.
 #[hook]
-pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<Focus>, is_off: bool) {
+pub(crate) fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<Focus>, is_off: bool) {
     let store = use_actions().focus_links;
     let focus_links = use_store(&store);
     let marks = use_memo((run.clone(), focus_links.subjects.clone(), span), |(run, subjects, span)| {

@@ -125,7 +125,7 @@ impl Actions {
         self.config.player.emit((self.clone(), command));
     }
 
-    pub fn on_command(&self, command: PlayerCommand) -> Callback<MouseEvent> {
+    pub(crate) fn on_command(&self, command: PlayerCommand) -> Callback<MouseEvent> {
         let actions = self.clone();
         Callback::from(move |_| actions.command(command))
     }
@@ -169,7 +169,7 @@ impl Actions {
 
     /// Returns a click handler that applies `action` at `at` (`None` for the playhead), and closes the open menu to
     /// reveal the result.
-    pub fn at_and_close(&self, at: Option<Ns>, action: Action) -> Callback<MouseEvent> {
+    pub(crate) fn at_and_close(&self, at: Option<Ns>, action: Action) -> Callback<MouseEvent> {
         let actions = self.clone();
         let intervention = Intervention::at(at, action);
         Callback::from(move |_| {
@@ -178,17 +178,17 @@ impl Actions {
         })
     }
 
-    pub fn on_document_action(&self, action: DocumentAction) -> Callback<MouseEvent> {
+    pub(crate) fn on_document_action(&self, action: DocumentAction) -> Callback<MouseEvent> {
         let doc = self.doc.clone();
         Callback::from(move |_| doc.dispatch(action.clone()))
     }
 
-    pub fn on_view_action(&self, action: ViewAction) -> Callback<MouseEvent> {
+    pub(crate) fn on_view_action(&self, action: ViewAction) -> Callback<MouseEvent> {
         let view_state = self.view_state.clone();
         Callback::from(move |_| view_state.dispatch(action.clone()))
     }
 
-    pub fn preferring(&self, action: PreferencesAction) -> Callback<MouseEvent> {
+    pub(crate) fn preferring(&self, action: PreferencesAction) -> Callback<MouseEvent> {
         let preferences = self.preferences.clone();
         Callback::from(move |_| preferences.dispatch(action.clone()))
     }
@@ -198,12 +198,12 @@ impl Actions {
         Callback::from(move |_| set.set(pick))
     }
 
-    pub fn popping(&self, pop: Option<Pop>) -> Callback<MouseEvent> {
+    pub(crate) fn popping(&self, pop: Option<Pop>) -> Callback<MouseEvent> {
         let set = self.pop.clone();
         Callback::from(move |_| set.set(pop.clone()))
     }
 
-    pub fn toggling(&self, open: &Option<Pop>, pop: &Pop) -> Callback<MouseEvent> {
+    pub(crate) fn toggling(&self, open: &Option<Pop>, pop: &Pop) -> Callback<MouseEvent> {
         self.popping((open.as_ref() != Some(pop)).then(|| pop.clone()))
     }
 
@@ -217,7 +217,7 @@ impl Actions {
     }
 
     /// Displays an error about a chunk that failed to download.
-    pub fn complain_of_download(&self, text: impl Into<String>) {
+    pub(crate) fn complain_of_download(&self, text: impl Into<String>) {
         self.banner(BannerAction::NotLoaded(text.into(), Retry::Reload));
     }
 
@@ -242,13 +242,13 @@ impl Actions {
         }
     }
 
-    pub fn open_scenario(&self, scenario: Scenario) {
+    pub(crate) fn open_scenario(&self, scenario: Scenario) {
         self.open.emit(Opening::Document(Box::new(Document::from(scenario))));
     }
 }
 
 /// Returns the enclosing sandbox's actions. Panics outside a sandbox.
 #[hook]
-pub fn use_actions() -> Actions {
+pub(crate) fn use_actions() -> Actions {
     use_context::<Actions>().expect("the app stands around every component")
 }

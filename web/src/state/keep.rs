@@ -46,7 +46,7 @@ pub fn document(number: u32) -> Option<Kept> {
 }
 
 /// Stores a document with its fragment. `stands` is the fragment currently in the address bar.
-pub fn keep_document(number: u32, fragment: &str, stands: &str, file: &str) {
+pub(crate) fn keep_document(number: u32, fragment: &str, stands: &str, file: &str) {
     // An unloading page saves twice. The second save must keep the previous fragment that the first one recorded.
     let again = if stands == fragment { document(number) } else { None };
     let before = again.as_ref().map_or(stands, |kept| kept.part(1));
@@ -54,7 +54,7 @@ pub fn keep_document(number: u32, fragment: &str, stands: &str, file: &str) {
 }
 
 /// Stores an editor's text while it differs from the document's `source`, for example because it has an error.
-pub fn keep_draft(number: u32, source: &str, text: &str) {
+pub(crate) fn keep_draft(number: u32, source: &str, text: &str) {
     Store::Drafts.at(number).set(&if text == source { String::new() } else { format!("{source}\0{text}") });
 }
 
@@ -64,7 +64,7 @@ pub fn draft(number: u32, source: &str) -> Option<String> {
 
 /// Stores a history as one link per line, prefixed with `-` for undo or `+` for redo. Each stack is written with its
 /// top entry last.
-pub fn keep_history(number: u32, history: &History) {
+pub(crate) fn keep_history(number: u32, history: &History) {
     Store::Histories.at(number).set(&text_of(history, MAX_BYTES));
 }
 
@@ -104,7 +104,7 @@ struct KeptBranch {
     history: String,
 }
 
-pub fn keep_branches(number: u32, branches: &Branches) {
+pub(crate) fn keep_branches(number: u32, branches: &Branches) {
     // The branches share one size budget. Histories that exceed it are dropped.
     let mut room = MAX_BYTES;
     let kept = |branch: &Branch| {

@@ -4,7 +4,7 @@
 pub mod actions;
 pub mod code;
 pub mod config;
-pub mod keep;
+pub(crate) mod keep;
 pub mod persistence;
 pub mod preferences;
 pub mod requests;

@@ -67,7 +67,7 @@ pub fn use_requests(requests: &Requests, handler: Rc<Handler>) {
 
 /// Calls `callback` for one request. With `None`, the component declines it.
 #[hook]
-pub fn use_request(requests: &Requests, wanted: Request, callback: Option<Callback<()>>) {
+pub(crate) fn use_request(requests: &Requests, wanted: Request, callback: Option<Callback<()>>) {
     let handler =
         move |request| request == wanted && callback.as_ref().map(|callback| callback.emit(())).is_some();
     use_requests(requests, Rc::new(handler));

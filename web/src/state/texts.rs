@@ -164,7 +164,7 @@ impl Keeper {
     }
 
     /// Makes `text` the family's main text. The former main text is kept under a new key.
-    pub fn make_main(&mut self, text: &str) {
+    pub(crate) fn make_main(&mut self, text: &str) {
         self.has_failed = self.move_to(self.family.clone(), text, self.family.get()).is_none();
     }
 

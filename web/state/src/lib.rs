@@ -3,6 +3,8 @@
 //! This crate uses neither Yew nor the browser, so its tests run natively. The page passes the wall clock in, as a
 //! [`run::Clock`]. Start with `doc/mod.rs`: each change of the run or the playhead is a `DocumentAction`, which turns one
 //! document into the next.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 #![deny(clippy::unwrap_used)]
 

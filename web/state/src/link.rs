@@ -109,7 +109,7 @@ pub fn verdict(document: &Document, run: &Run) -> Option<String> {
 }
 
 /// Returns the moment just before the first event after time zero, so that playback starts without an idle wait.
-pub fn first_moment(run: &Run) -> Key {
+pub(crate) fn first_moment(run: &Run) -> Key {
     const LEAD: Ns = Ns::ms(10);
     let session = run.session();
     let trace = session.trace();
@@ -121,7 +121,7 @@ pub fn first_moment(run: &Run) -> Key {
 }
 
 /// For a run that holds all messages from the start, returns the key of its last event. `None` for other runs.
-pub fn still_moment(run: &Run) -> Option<Key> {
+pub(crate) fn still_moment(run: &Run) -> Option<Key> {
     let session = run.session();
     let trace = session.trace();
     trace.held_spans().iter().find(|(from, to)| from.0 == Ns::ZERO && to.0 == Ns::NEVER)?;
@@ -130,7 +130,7 @@ pub fn still_moment(run: &Run) -> Option<Key> {
 }
 
 /// A moment worth showing first: the first answer to a client, or half-way through the run.
-pub fn representative_moment(run: &Run, until: Ns) -> Key {
+pub(crate) fn representative_moment(run: &Run, until: Ns) -> Key {
     let session = run.session();
     let trace = session.trace();
     let answers = trace.ops().filter_map(|op| {

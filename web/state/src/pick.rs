@@ -36,7 +36,7 @@ impl Pick {
     }
 
     /// Parses an event id such as `C:4`, or a message id such as `C#7`.
-    pub fn parse(name: &str) -> Option<Pick> {
+    pub(crate) fn parse(name: &str) -> Option<Pick> {
         let message = || name.parse().ok().map(Pick::Message);
         name.parse().ok().map(Pick::Event).or_else(message)
     }

@@ -130,7 +130,7 @@ impl Run {
     }
 
     /// Starts an edited scenario, reusing the unaffected part of this run where possible.
-    pub fn edited(&self, scenario: &Scenario) -> Result<Run, String> {
+    pub(crate) fn edited(&self, scenario: &Scenario) -> Result<Run, String> {
         let entry = known(scenario)?;
         let resumed = (entry.resume)(&*self.session(), scenario).map_err(|bad| bad.to_string())?;
         Ok(Run::begun(resumed.map_or_else(|| begin(scenario), Ok)?, scenario.until, self.clock))
@@ -183,7 +183,7 @@ impl Run {
     /// Computes another slice. Requests a redraw if the run is done, is out of memory, has grown by `REDRAW_GROWTH_FACTOR`, or has
     /// just reached `now`.
     #[must_use]
-    pub fn further(&self, now: Ns) -> Run {
+    pub(crate) fn further(&self, now: Ns) -> Run {
         let mut run = self.clone();
         run.stretch(STRETCH_MS, 0);
         let ((events, reached), (drawn, drawn_to)) = (run.extent(), run.seen);
@@ -195,7 +195,7 @@ impl Run {
 
     /// Extends the target time to at least `until`, computes a slice, and requests a redraw.
     #[must_use]
-    pub fn until(&self, until: Ns) -> Run {
+    pub(crate) fn until(&self, until: Ns) -> Run {
         let mut run = self.clone();
         run.wanted = self.wanted.max(until);
         run.stretch(STRETCH_MS, FIRST_EVENTS);
@@ -204,14 +204,14 @@ impl Run {
 
     /// Requests a redraw, by making this handle unequal to earlier ones.
     #[must_use]
-    pub fn drawn(mut self) -> Run {
+    pub(crate) fn drawn(mut self) -> Run {
         self.seen = self.extent();
         self.version += 1;
         self
     }
 
     #[must_use]
-    pub fn stopped(mut self, is_stopped: bool) -> Run {
+    pub(crate) fn stopped(mut self, is_stopped: bool) -> Run {
         self.is_stopped = is_stopped;
         self.is_guarded &= is_stopped || self.runaway().is_none();
         self
@@ -223,7 +223,7 @@ impl Run {
     }
 
     /// Whether `now` is past the drawn part, and more has been computed since the last redraw.
-    pub fn hides(&self, now: Ns) -> bool {
+    pub(crate) fn hides(&self, now: Ns) -> bool {
         self.seen.1 < now && self.extent() != self.seen
     }
 
@@ -244,7 +244,7 @@ impl Run {
         self.session().simulation().runaway().filter(|_| self.is_guarded)
     }
 
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.is_full
     }
 
@@ -258,12 +258,12 @@ impl Run {
     }
 
     /// The time that the run had reached at the last redraw.
-    pub fn drawn_to(&self) -> Ns {
+    pub(crate) fn drawn_to(&self) -> Ns {
         self.seen.1
     }
 
     /// The target time of the computation.
-    pub fn wanted(&self) -> Ns {
+    pub(crate) fn wanted(&self) -> Ns {
         self.wanted
     }
 

@@ -46,7 +46,7 @@ pub const SLOWEST: &str = "is:slowest";
 
 impl Search {
     #[must_use]
-    pub fn after(mut self, action: SearchAction) -> Search {
+    pub(crate) fn after(mut self, action: SearchAction) -> Search {
         match action {
             SearchAction::Write(text) => {
                 // A new query clears the highlighted request, which would obscure the results.

@@ -28,7 +28,7 @@ pub struct Invitation {
 impl OpenDocument {
     /// The moment at which a quiet run opens: after its set-up, when it is ready for calls. If it offers no calls, it
     /// opens at time 0, since the set-up is then the thing to watch.
-    pub fn quiet_start(&self) -> Key {
+    pub(crate) fn quiet_start(&self) -> Key {
         if self.editing().ends_with_edits {
             return Key::end_of(self.scenario.until);
         }
@@ -39,7 +39,7 @@ impl OpenDocument {
     }
 
     /// The illustration with which a quiet run opens, in place of its story.
-    pub fn opening_illustration(&self) -> Option<Kind> {
+    pub(crate) fn opening_illustration(&self) -> Option<Kind> {
         self.run
             .session()
             .simulation()

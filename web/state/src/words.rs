@@ -50,7 +50,7 @@ pub fn violation(violation: &Violation) -> String {
 
 /// A [`violation`] shortened to about two lines, by dropping sentences and clauses from its end. *Why?* shows the full
 /// text.
-pub fn violation_caption(violation: &Violation) -> String {
+pub(crate) fn violation_caption(violation: &Violation) -> String {
     const MAX_CHARS: usize = 160;
     let text = violation.text.trim_end_matches('.');
     let breaks =

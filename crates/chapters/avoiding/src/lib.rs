@@ -1,5 +1,7 @@
 //! Chapter 3: protocols that avoid consensus, such as broadcast, gossip, failure detection and CRDTs. Each protocol has
 //! its own module. Read `gossip` first: it is the shortest.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod broadcast;
 pub mod calm;

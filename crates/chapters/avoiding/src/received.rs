@@ -115,7 +115,7 @@ pub fn milestones<P: Protocol<Stable = Received>>(me: NodeId, local: &Local<P>) 
 }
 
 /// Whether all servers that never went down have the same messages (*agreement*).
-pub fn all_agree<P: Protocol<Stable = Received>>(world: &World<'_, P>) -> bool {
+pub(crate) fn all_agree<P: Protocol<Stable = Received>>(world: &World<'_, P>) -> bool {
     let is_sound = |local: &Local<P>| local.state.is_some() && local.stable.starts == 1;
     let servers = world.nodes.iter().filter(|(node, local)| !node.is_client() && is_sound(local));
     let mut texts = servers.map(|(_, local)| local.stable.messages.keys().collect_vec());

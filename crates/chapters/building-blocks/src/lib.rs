@@ -1,6 +1,8 @@
 //! Building blocks that the protocols of several chapters share: clients with retries, quorums, a replicated log,
 //! transactions, TCP-like connections and persistent collections. Read `chapter.rs` first: its [`chapter!`] macro
 //! registers a chapter's protocols. Then read the modules that your protocol needs.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod chapter;
 pub mod client;

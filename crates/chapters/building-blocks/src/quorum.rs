@@ -88,7 +88,7 @@ pub fn reached<T: Ord>(voters: &Set<NodeId>, value: impl Fn(NodeId) -> T) -> Opt
 }
 
 /// Whether every quorum of one group intersects every quorum of the other. Each argument is (group, quorum size).
-pub fn always_meet(one: (&Set<NodeId>, usize), other: (&Set<NodeId>, usize)) -> bool {
+pub(crate) fn always_meet(one: (&Set<NodeId>, usize), other: (&Set<NodeId>, usize)) -> bool {
     let ((one, size), (other, other_size)) = (one, other);
     let shared = one.iter().filter(|server| other.contains(*server)).count();
     // `needed` is the fewest servers that a quorum must take from those in both groups. Two quorums always intersect if

@@ -59,7 +59,7 @@ impl<T> Stack<T> {
         self.map_span(from, to, |value| value)
     }
 
-    pub fn map_span<'a, U>(&'a self, from: usize, to: usize, map: impl Fn(&'a T) -> U) -> Vec<U> {
+    pub(crate) fn map_span<'a, U>(&'a self, from: usize, to: usize, map: impl Fn(&'a T) -> U) -> Vec<U> {
         let count = to.min(self.height()).saturating_sub(from);
         if count == 0 {
             return Vec::new();
@@ -93,7 +93,7 @@ impl<T> Stack<T> {
         }
     }
 
-    pub fn truncate(&mut self, len: usize) {
+    pub(crate) fn truncate(&mut self, len: usize) {
         while let Some(item) = self.0.as_ref().filter(|item| item.height > len) {
             let next = item.above(len.saturating_sub(1)).filter(|_| len > 0).cloned();
             *self = Stack(next);
@@ -103,7 +103,7 @@ impl<T> Stack<T> {
 
 impl<T: PartialEq> Stack<T> {
     /// Whether the top `count` items of both stacks are equal.
-    pub fn ends_like(&self, other: &Stack<T>, count: usize) -> bool {
+    pub(crate) fn ends_like(&self, other: &Stack<T>, count: usize) -> bool {
         let (mut one, mut two) = (&self.0, &other.0);
         for _ in 0..count {
             let (Some(mine), Some(theirs)) = (one, two) else { return false };

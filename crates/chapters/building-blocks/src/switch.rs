@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::list::List;
 
-pub const SWITCH: NodeId = NodeId::server(0);
+pub(crate) const SWITCH: NodeId = NodeId::server(0);
 
 #[derive(Debug)]
 pub struct Switched<P> {

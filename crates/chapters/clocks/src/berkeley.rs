@@ -21,7 +21,7 @@ use lightcone_sim::{Ctx, Event, LocalNs, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use crate::cristian::moved;
 
-pub const MASTER: NodeId = NodeId::server(0);
+pub(crate) const MASTER: NodeId = NodeId::server(0);
 
 #[derive(Debug)]
 pub struct Berkeley {

@@ -41,7 +41,7 @@ params! {
 
 impl Params {
     /// Returns how far two clocks can drift apart while `since` elapses on one of them.
-    pub fn drifted(&self, since: Ns) -> Ns {
+    pub(crate) fn drifted(&self, since: Ns) -> Ns {
         let rho = i128::from(self.rho_ppm);
         Ns((i128::from(since.0) * 2 * rho + MILLION - rho - 1).div_euclid(MILLION - rho) as u64)
     }

@@ -1,5 +1,7 @@
 //! Chapter 1: physical and logical clocks, and protocols built on them, such as snapshots, leases and mutual exclusion.
 //! Each protocol has its own module. Read `chat` first: it shows why the order of events matters.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod bank;
 pub mod berkeley;

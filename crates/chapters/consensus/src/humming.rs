@@ -130,7 +130,7 @@ impl Humming {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut cut = Humming::scenario(None);
         let servers: Vec<NodeId> = (0..5).map(NodeId::server).collect_vec();
         let groups = vec![servers[..2].to_vec(), servers[2..].to_vec()];

@@ -2,6 +2,8 @@
 //!
 //! Each public module implements one protocol for the simulator, with its invariants and example scenarios. Read
 //! `paxos/mod.rs` first for agreement on a single value, then `raft/mod.rs` for a replicated log.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod ben_or;
 pub mod bully;

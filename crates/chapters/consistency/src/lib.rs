@@ -1,5 +1,7 @@
 //! Chapter 2: replicated stores and their consistency and isolation guarantees. Each protocol has its own module. Read
 //! `single` first, the unreplicated baseline, and then `backup` and `abd`.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod abd;
 pub mod backup;

@@ -350,7 +350,7 @@ impl Search {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let cut = |harvest: &str| {
             let mut scenario = Self::scenario(None);
             scenario.params.insert("harvest".to_owned(), harvest.into());

@@ -136,7 +136,7 @@ impl Single {
         register::usual_scenario(Self::NAME, nodes, 3)
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut cut = Self::scenario(None);
         let others = (1..cut.nodes).map(NodeId::server).collect_vec();
         let groups = vec![vec![COPY], others];

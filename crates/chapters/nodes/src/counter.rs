@@ -103,7 +103,7 @@ impl Counter {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, 1) };
         scenario.params.insert("remembers".to_owned(), false.into());
         let client = NodeId::client(0);

@@ -1,5 +1,7 @@
 //! Chapter 1: nodes, networks and their faults. Each module is a small protocol that shows one idea, such as message
 //! loss, synchronous rounds or Byzantine nodes. Read `counter.rs` first: it is the simplest stateful server.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod counter;
 pub mod floodmin;

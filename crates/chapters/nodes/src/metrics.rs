@@ -23,7 +23,7 @@ use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub type Metrics = Switched<Connected<Counting, OrDatagrams>>;
 
-pub const COLLECTOR: NodeId = NodeId::server(1);
+pub(crate) const COLLECTOR: NodeId = NodeId::server(1);
 const MOST: u32 = 10_000;
 
 /// Every increment up to this count is an outcome, so that a short run shows each of them.

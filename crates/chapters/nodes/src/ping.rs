@@ -47,7 +47,7 @@ const SILENT_ROUNDS: u32 = 5;
 
 impl Probe {
     /// Returns a percentile of the round-trip time (nearest rank), or `None` before the first echo.
-    pub fn quantile(&self, percent: u32) -> Option<LocalNs> {
+    pub(crate) fn quantile(&self, percent: u32) -> Option<LocalNs> {
         let rank = (u64::from(self.came) * u64::from(percent)).div_ceil(100).max(1);
         let mut seen = 0;
         self.trips.iter().find_map(|(&trip, &count)| {

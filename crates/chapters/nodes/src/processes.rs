@@ -133,7 +133,7 @@ impl Processes {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let example = |nodes, send: &str, programs: &str| {
             let mut scenario = Self::scenario(Some(nodes));
             scenario.params.insert("send".to_owned(), send.into());

@@ -1,6 +1,8 @@
 //! Chapter 7: design patterns, such as recovery, reconciliation, sharding, unique ids and migration. Each pattern is a
 //! protocol in its own module. Read `calls.rs` first, for the client code that they share, and then `enactors.rs`, a
 //! short example.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod calls;
 pub mod enactors;

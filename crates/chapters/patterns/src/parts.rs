@@ -37,7 +37,7 @@ pub fn servers(nodes: Nodes, limits: RangeInclusive<u32>, roles: &str) -> Result
 }
 
 /// Validates durations for which 0 means disabled.
-pub fn optional_waits(waits: &[(&str, Ns)]) -> Result<(), String> {
+pub(crate) fn optional_waits(waits: &[(&str, Ns)]) -> Result<(), String> {
     let mut set = waits.iter().filter(|(_, wait)| *wait > Ns::ZERO);
     set.try_for_each(|wait| lightcone_building_blocks::waits::check(&[*wait]))
 }
@@ -53,7 +53,7 @@ pub fn calls(clients: &[&[&str]]) -> Vec<Vec<String>> {
 
 /// Returns the node's disk, or `None` if it is not in `world`. Monitors omit nodes to test whether a violation depends
 /// on them.
-pub fn disk_of<'a, P: Protocol>(world: &World<'a, P>, node: NodeId) -> Option<&'a P::Stable> {
+pub(crate) fn disk_of<'a, P: Protocol>(world: &World<'a, P>, node: NodeId) -> Option<&'a P::Stable> {
     world.nodes.iter().find(|(other, _)| *other == node).map(|(_, local)| &local.stable)
 }
 

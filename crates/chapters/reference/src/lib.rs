@@ -4,12 +4,14 @@
 //! A specification's rule may fire whenever it is enabled. Each rule that no message triggers is modelled as a timer
 //! that is set exactly while the rule is enabled (see `enable`). The explorer may fire it at any moment. A run fires it
 //! after a delay (see `Pace`), which is not part of the specification.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
-pub mod chang_roberts;
+mod chang_roberts;
 pub mod echo;
 mod invariant;
-pub mod lamport_mutex;
-pub mod paxos_commit;
+mod lamport_mutex;
+mod paxos_commit;
 pub mod paxos_tla;
 pub mod tcommit;
 pub mod two_phase;
@@ -103,7 +105,7 @@ pub enum RmState {
 }
 
 impl RmState {
-    pub const fn word(self) -> &'static str {
+    pub(crate) const fn word(self) -> &'static str {
         match self {
             RmState::Working => "working",
             RmState::Prepared => "prepared",

@@ -75,7 +75,7 @@ impl TCommit {
         quiet::<TCommit>(nodes.unwrap_or(3))
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         vec![("News that comes too late", too_late())]
     }
 

@@ -1,6 +1,8 @@
 //! Chapter 6: scale and common systems. Small models of systems that engineers run every day: a look-aside cache, a
 //! message queue, Kafka, a lock service, failover, a search index, stream windows, and a processor's caches and store
 //! buffers. Each protocol has its own module. Start with `cache/mod.rs`.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod cache;
 mod captions;

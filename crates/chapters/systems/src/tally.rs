@@ -35,7 +35,7 @@ impl Tally {
         self.survivors + self.lost - self.acknowledged
     }
 
-    pub fn picture(self) -> Picture {
+    pub(crate) fn picture(self) -> Picture {
         let row = [self.acknowledged, self.survivors, self.lost].map(|count| count.to_string());
         Picture::new(
             "tally",
@@ -55,17 +55,17 @@ impl fmt::Display for Tally {
 pub struct Ledger(TreeMap<EcoString, bool>);
 
 impl Ledger {
-    pub fn attempt(&mut self, value: &EcoString) {
+    pub(crate) fn attempt(&mut self, value: &EcoString) {
         if !self.0.contains_key(value) {
             self.0.insert(value.clone(), false);
         }
     }
 
-    pub fn acknowledge(&mut self, value: &EcoString) {
+    pub(crate) fn acknowledge(&mut self, value: &EcoString) {
         self.0.insert(value.clone(), true);
     }
 
-    pub fn tally(&self, is_found: impl Fn(&EcoString) -> bool) -> Tally {
+    pub(crate) fn tally(&self, is_found: impl Fn(&EcoString) -> bool) -> Tally {
         Tally::of(self.0.iter().map(|(value, is_acknowledged)| (*is_acknowledged, is_found(value))))
     }
 }

@@ -1,6 +1,8 @@
 //! Chapter 5: distributed transactions. This crate has the commit protocols (2PC, 3PC), sagas, and models of databases
 //! such as Percolator, Spanner, CockroachDB and Calvin. `groups`, `program`, `runner` and `versions` hold code that the
 //! databases share. Start with `two_phase_commit/mod.rs`.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod calvin;
 pub mod cerberus;
@@ -9,7 +11,7 @@ pub mod global_group;
 pub mod groups;
 pub mod percolator;
 pub mod program;
-pub mod runner;
+mod runner;
 pub mod saga;
 pub mod shards;
 pub mod single_writer;

@@ -40,7 +40,7 @@ impl<T: Copy + Ord> Versions<T> {
     }
 
     /// Returns each item's latest value at or before `at`.
-    pub fn as_of(&self, items: &Items, at: T) -> Seen {
+    pub(crate) fn as_of(&self, items: &Items, at: T) -> Seen {
         let found = self.of(items).filter_map(|(key, versions)| {
             let (_, value) = last_until(versions, at)?;
             Some((key.clone(), value.clone()))
@@ -49,7 +49,7 @@ impl<T: Copy + Ord> Versions<T> {
     }
 
     /// Returns the timestamp of the newest version of `items` with `after < timestamp <= until`.
-    pub fn newest_between(&self, items: &Items, after: T, until: T) -> Option<T> {
+    pub(crate) fn newest_between(&self, items: &Items, after: T, until: T) -> Option<T> {
         let newest = self.of(items).filter_map(|(_, versions)| Some(*last_until(versions, until)?.0));
         newest.filter(|at| *at > after).max()
     }

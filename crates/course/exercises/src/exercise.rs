@@ -165,13 +165,7 @@ impl Exercise {
         self.picture_in(self.narrow_room(), is_solved, theme, None)
     }
 
-    /// The picture for a screen, and the smallest width in px at which its text is `least_px` high. The picture is made
-    /// taller if that allows larger text.
-    pub fn screen_picture(&self, is_solved: bool, is_narrow: bool, least_px: f64) -> (String, f64) {
-        self.marked_picture(is_solved, is_narrow, least_px, None)
-    }
-
-    /// As [`Exercise::screen_picture`], with marks on the events or calls that explain one blank's answer.
+    /// The picture for a screen, with marks on the events or calls that explain one blank's answer.
     pub fn marked_picture(
         &self,
         is_solved: bool,
@@ -218,7 +212,7 @@ impl Exercise {
     }
 
     /// Lays the sketch out to fit `room`. Returns the scene and the range to draw along the time axis, in px.
-    pub fn shapes(&self, is_solved: bool, room: Room) -> Option<(Scene, (f64, f64))> {
+    pub(crate) fn shapes(&self, is_solved: bool, room: Room) -> Option<(Scene, (f64, f64))> {
         let (scene, layout) = self.layout(is_solved, room)?;
         let (width, height) = Sheet::of(&scene, (0.0, layout.length()), None).size;
         let spare = if room.flow == Flow::LeftToRight { room.width - width } else { room.height - height };

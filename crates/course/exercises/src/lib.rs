@@ -9,6 +9,8 @@
 //! - A student's [`HandIn`] holds answers and edits, and no verdicts.
 //! - A [`Grader`] replays hand-ins, and collects their marks in [`Grades`]. An [`Upload`] unpacks a zip archive of
 //!   them.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod any_exercise;
 mod assignment;
@@ -29,7 +31,7 @@ mod upload;
 pub use any_exercise::AnyExercise;
 pub use assignment::{Assignment, BadLine, Linked, Part, exercise_seed};
 pub use exercise::{Blank, Exercise, Form};
-pub use grade::{Cell, Grader, Item, MAX_EVENTS, Mark, Marking, PartScore, Score, Subject};
+pub use grade::{Cell, Grader, Item, MAX_EVENTS, Mark, PartScore, Score, Subject};
 pub use grades::{Grades, Row};
 pub use hand_in::{Edits, HandIn, MAX_BYTES, tidy};
 pub use points::Points;

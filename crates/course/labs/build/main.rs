@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-#[path = "src/summary.rs"]
+mod head;
+#[path = "../src/summary.rs"]
 mod summary;
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Parser, Tag};
@@ -29,7 +30,7 @@ fn main() -> io::Result<()> {
         let id = path.strip_prefix("labs").unwrap_or(&path).with_extension("");
         let id = id.to_string_lossy().replace('\\', "/");
         let text = fs::read_to_string(&path)?;
-        match Summary::of(&id, &text) {
+        match head::summarise(&id, &text) {
             Ok(summary) => {
                 exercises.extend(exercises_of(&text).iter().map(|name| format!("{name}\t{id}\n")));
                 runs.insert(id, runs_of(&summary, &text));

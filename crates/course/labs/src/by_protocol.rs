@@ -1,4 +1,4 @@
-//! Finds a protocol's labs and their runs, and an exercise's labs, without reading a lab. `build.rs` writes the tables.
+//! Finds a protocol's labs and their runs, and an exercise's labs, without reading a lab. The build script writes the tables.
 
 use crate::{Practice, Summary, course};
 

@@ -25,12 +25,12 @@ pub(crate) struct Head {
     pub format: u32,
     pub title: String,
     pub chapter: String,
-    /// The lab's position in its chapter. Used by `build.rs`, and declared here only so that the key is accepted.
+    /// The lab's position in its chapter. Used by the build script, and declared here only so that the key is accepted.
     #[serde(default, rename = "place")]
     pub _place: Option<u32>,
     pub claim: String,
     pub opening: Option<String>,
-    /// Extra search terms. Used by `build.rs`, and declared here only so that the key is accepted.
+    /// Extra search terms. Used by the build script, and declared here only so that the key is accepted.
     #[serde(default, rename = "keywords")]
     pub _keywords: Vec<String>,
     #[serde(default)]

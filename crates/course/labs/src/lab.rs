@@ -124,7 +124,7 @@ pub enum Selection {
 }
 
 impl Selection {
-    pub fn is_in(self, trace: &Trace) -> bool {
+    pub(crate) fn is_in(self, trace: &Trace) -> bool {
         match self {
             Selection::Event(id) => trace.event(id).is_some(),
             Selection::Message(id) => trace.message(id).is_some(),

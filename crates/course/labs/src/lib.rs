@@ -13,6 +13,8 @@
 //! - [`lessons`](fn@lessons) are ready-made runs with presenter notes.
 //! - [`search`] finds labs, demos and protocols.
 //! - [`glossary`](fn@glossary) defines the field's terms. [`explained`] lists those that a step introduces.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod answers;
 mod asides;
@@ -79,7 +81,7 @@ pub use answers::{AnswerKind, GAVE_UP};
 pub use asides::Aside;
 pub use attempt::Attempt;
 pub use beats::StepBeat;
-pub use by_protocol::{LabRuns, labs_of, labs_practising, main_lab};
+pub use by_protocol::{labs_of, labs_practising, main_lab};
 pub use caption::sentences;
 pub use catalog::{CHAPTERS, SHORT_COURSE, course};
 #[cfg(feature = "texts")]
@@ -92,10 +94,11 @@ pub use control::{Control, Report, Setting};
 pub use error::BadLab;
 pub use glossary::{NewTerms, Term, explained, glossary};
 pub use judge::{Judge, end};
-pub use lab::{AnswerView, Choice, Lab, Miss, Prediction, Selection, Step, Task, TaskKind};
+pub use lab::{Choice, Lab, Miss, Prediction, Selection, Step, Task, TaskKind};
 pub use lessons::{Lesson, OFFERED, Stop, lessons};
 pub use look::{Look, Picture};
-pub use marks::{DIRECTION_TAGS, Markup};
+pub(crate) use marks::DIRECTION_TAGS;
+pub use marks::Markup;
 pub use measure::{Calls, Measure};
 pub use pauses::Pause;
 pub use place::Place;
@@ -106,9 +109,8 @@ pub use read::read;
 pub use scenario::changed_scenario;
 pub use scene::{Room, Scene, Scenes};
 pub use summary::{Outline, Summary};
-pub use table::{Case, Cell, CellQuery, Row, Table};
+pub use table::{Case, Cell, Row, Table};
 pub use tools::Tool;
-pub use world::moment_of;
 
 /// The latest format. [`read`](fn@read) takes the earlier one too.
 pub const FORMAT: u32 = 2;

@@ -16,7 +16,7 @@ const OPEN: &str = "<page>";
 const CLOSE: &str = "</page>";
 
 /// The tags around a direction for the page. They are no part of a lab's text.
-pub const DIRECTION_TAGS: [&str; 2] = [OPEN, CLOSE];
+pub(crate) const DIRECTION_TAGS: [&str; 2] = [OPEN, CLOSE];
 
 const UNCLOSED_TAG_ERROR: &str = "this `<page>` is not closed: write `</page>` in the same paragraph";
 const UNOPENED_TAG_ERROR: &str = "this `</page>` has no `<page>` before it";

@@ -183,7 +183,7 @@ impl Measure {
     }
 
     /// Returns the value up to `now`. `None` if it cannot be computed, as when no calls match.
-    pub fn of(&self, session: &dyn Session, now: Key) -> Option<f64> {
+    pub(crate) fn of(&self, session: &dyn Session, now: Key) -> Option<f64> {
         self.number(session, now).ok().map(|(number, _)| number)
     }
 

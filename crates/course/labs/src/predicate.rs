@@ -82,7 +82,7 @@ pub struct Bound {
 }
 
 impl Bound {
-    pub fn admits(self, count: usize) -> bool {
+    pub(crate) fn admits(self, count: usize) -> bool {
         let least = self.at_least.unwrap_or(u32::from(self.at_most.is_none()));
         count >= least as usize && self.at_most.is_none_or(|most| count <= most as usize)
     }

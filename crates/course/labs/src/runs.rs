@@ -24,7 +24,7 @@ impl<'a> Runs<'a> {
         Runs { registry, kept: RefCell::default() }
     }
 
-    pub fn of(&self, scenario: &Scenario) -> Result<Rc<dyn Session>, String> {
+    pub(crate) fn of(&self, scenario: &Scenario) -> Result<Rc<dyn Session>, String> {
         let mut kept = self.kept.borrow_mut();
         let session = match kept.iter().position(|(known, _)| known == scenario) {
             Some(index) => kept.remove(index).1,
@@ -38,7 +38,7 @@ impl<'a> Runs<'a> {
     }
 
     /// Returns whether each choice is correct. Each is judged on the scenario plus its own `given` entries.
-    pub fn right(&self, prediction: &Prediction, scenario: &Scenario) -> Result<Vec<bool>, String> {
+    pub(crate) fn right(&self, prediction: &Prediction, scenario: &Scenario) -> Result<Vec<bool>, String> {
         let judge = |choice: &Choice| {
             let session = self.of(&with(scenario, &choice.given))?;
             if let Some(idle) = choice.given.iter().find(|given| !session.trace().has_acted(given.id)) {

@@ -1,7 +1,6 @@
-//! A lab's summary, available before the lab is fetched. `build.rs` includes this module too, so it must not depend on
-//! the rest of the crate.
+//! A lab's summary, available before the lab is fetched. The build script includes this module too, so it must not
+//! depend on the rest of the crate.
 
-use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,23 +25,6 @@ pub struct Summary {
 pub struct Outline {
     pub title: String,
     pub challenge: bool,
-}
-
-#[derive(Deserialize)]
-struct Head {
-    title: String,
-    chapter: String,
-    place: Option<u32>,
-    claim: String,
-    opening: Option<String>,
-    #[serde(default)]
-    keywords: Vec<String>,
-    scenario: Scenario,
-}
-
-#[derive(Deserialize)]
-struct Scenario {
-    protocol: String,
 }
 
 /// Normalizes invisible differences: line endings, spaces around `+++`, and non-breaking spaces in indentation and
@@ -71,46 +53,4 @@ impl Summary {
     pub fn lead(&self) -> &str {
         self.opening.as_ref().unwrap_or(&self.claim)
     }
-
-    /// Extracts the summary from a lab's text, without validating the rest.
-    pub fn of(id: &str, text: &str) -> Result<Summary, String> {
-        let text = tidied(text);
-        let parts = text.strip_prefix("+++\n").and_then(|rest| rest.split_once("\n+++\n"));
-        let (head, body) = parts.ok_or("a lab begins with its head, between two lines `+++`")?;
-        let head: Head = toml::from_str(head).map_err(|error| error.to_string())?;
-        Ok(Summary {
-            id: id.to_owned(),
-            title: head.title,
-            chapter: head.chapter,
-            place: head.place,
-            claim: head.claim.trim().to_owned(),
-            opening: head.opening.map(|opening| opening.trim().to_owned()),
-            keywords: head.keywords,
-            protocol: head.scenario.protocol,
-            steps: steps(body),
-        })
-    }
-}
-
-fn steps(body: &str) -> Vec<Outline> {
-    const STEP: HeadingLevel = HeadingLevel::H2;
-    let mut steps: Vec<Outline> = Vec::new();
-    let mut in_heading = false;
-    for event in Parser::new(body) {
-        match event {
-            Event::Start(Tag::Heading { level: STEP, .. }) => {
-                in_heading = true;
-                steps.push(Outline { title: String::new(), challenge: false });
-            }
-            Event::End(TagEnd::Heading(STEP)) => in_heading = false,
-            Event::Text(words) | Event::Code(words) if in_heading => {
-                steps.iter_mut().last().into_iter().for_each(|step| step.title.push_str(&words));
-            }
-            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(kind))) if &*kind == "challenge" => {
-                steps.iter_mut().last().into_iter().for_each(|step| step.challenge = true);
-            }
-            _ => {}
-        }
-    }
-    steps
 }

@@ -5,6 +5,8 @@
 //! - [`course`](fn@course) divides the labs into lectures of about an hour.
 //! - [`Story`] splits a lesson, a run or a sketch into clicker presses.
 //! - [`handout`] draws one scene per page, and [`deck`] one beat per slide.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod beats;
 mod course;
@@ -28,7 +30,7 @@ pub use beats::{Beat, Content, LabBeat, step_text};
 pub use course::course;
 pub use intro::intro;
 pub use link::ROUTE;
-pub use read::{BadLecture, is_lecture};
+pub use read::is_lecture;
 pub use scene::scene_document;
 pub use story::{Stop, Story};
 

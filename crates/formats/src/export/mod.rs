@@ -22,7 +22,7 @@ use lightcone_sim::{NodeId, Ns, Session};
 use crate::hosts::Hosts;
 
 pub use self::otlp::EPOCH;
-pub use self::shiviz::PARSER;
+pub(crate) use self::shiviz::PARSER;
 pub use self::tikz::tikz;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -143,7 +143,7 @@ pub fn export(session: &dyn Session, format: Format, until: Ns) -> String {
 }
 
 /// Like `export`, with a choice of [state pictures](lightcone_diagram::View::state). Only [`Format::Tikz`] draws them.
-pub fn export_with_state(
+pub(crate) fn export_with_state(
     session: &dyn Session,
     format: Format,
     until: Ns,

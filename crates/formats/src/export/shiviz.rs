@@ -15,7 +15,7 @@ use super::{events, summary};
 use crate::hosts::Hosts;
 
 /// The regular expression on the log's first line.
-pub const PARSER: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
+pub(crate) const PARSER: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
 pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     let trace = session.trace();

@@ -10,6 +10,8 @@
 //! - Terminal escape sequences are removed.
 //!
 //! [`Text::notes`] reports guessed encodings and lost bytes.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod encoding;
 mod refused;
@@ -19,7 +21,7 @@ use std::borrow::Cow;
 use anstream::adapter::strip_str;
 
 use crate::encoding::CharDecoder;
-pub use crate::refused::NotText;
+pub(crate) use crate::refused::NotText;
 
 /// The number of bytes from which the encoding and the line endings are guessed.
 const SAMPLE_BYTES: usize = 1 << 16;

@@ -5,6 +5,8 @@
 //! its heap for that: with a Raft log of 200 entries, a prototype on QuickJS-ng made 2,700 steps a second, and one with
 //! shared immutable values 55,000. So the evaluator is ours. The parser is ours too, because a parser's recursion must be
 //! bounded for a stranger's link, and `oxc_parser` has no such limit.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod api;
 mod applied;

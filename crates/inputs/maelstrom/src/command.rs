@@ -9,7 +9,7 @@ use crate::options::{self, Options};
 use crate::{report, saved, store};
 
 /// Maelstrom's exit code for bad arguments.
-pub const BAD_ARGUMENTS: u8 = 254;
+pub(crate) const BAD_ARGUMENTS: u8 = 254;
 
 /// Maelstrom's exit code for a test that could not be run.
 pub const CRASHED: u8 = 255;

@@ -16,7 +16,7 @@ pub const MAX_NODES: usize = 200;
 
 pub const MAX_WORKERS: usize = 5_000;
 
-pub const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
+pub(crate) const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 
 #[derive(Clone, Debug)]
 pub struct Options {

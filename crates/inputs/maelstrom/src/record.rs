@@ -254,7 +254,7 @@ impl Journal {
         self.messages.get(usize::try_from(id).ok()?)
     }
 
-    pub fn omitted(&self) -> u64 {
+    pub(crate) fn omitted(&self) -> u64 {
         (self.clients.sent + self.servers.sent).saturating_sub(self.messages.len() as u64)
     }
 }
@@ -385,7 +385,7 @@ pub struct Problem {
 
 impl Problem {
     /// Whether the program is surely wrong. Other problems may be due to a limit of the runner, or to the nemesis.
-    pub fn is_fault(&self) -> bool {
+    pub(crate) fn is_fault(&self) -> bool {
         self.silences || self.is_bad_message
     }
 }

@@ -74,11 +74,11 @@ pub(crate) mod outcome {
         }
     }
 
-    pub fn serialize<S: Serializer>(outcome: &Option<OpStatus>, to: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(outcome: &Option<OpStatus>, to: S) -> Result<S::Ok, S::Error> {
         to.serialize_str(name(*outcome))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<OpStatus>, D::Error> {
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<OpStatus>, D::Error> {
         let text = String::deserialize(from)?;
         let all = [None, Some(OpStatus::Ok), Some(OpStatus::Fail), Some(OpStatus::Unknown)];
         all.into_iter()
@@ -93,11 +93,11 @@ pub(crate) mod exact {
     use serde::{Deserialize, Deserializer, Serializer};
     use serde_json::Value;
 
-    pub fn serialize<S: Serializer>(value: &Value, to: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(value: &Value, to: S) -> Result<S::Ok, S::Error> {
         to.collect_str(value)
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Value, D::Error> {
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Value, D::Error> {
         crate::numbers::parse(&String::deserialize(from)?).map_err(D::Error::custom)
     }
 }

@@ -9,6 +9,8 @@
 //!
 //! [`Sketch::read`] parses that format, and also Mermaid and PlantUML sequence diagrams. [`ENTRY`] plays a sketch as an
 //! ordinary run, so clocks, cones, pictures and exports need no code here. [`draw`] applies a pen stroke to the text.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod calls;
 mod edit;

@@ -27,6 +27,8 @@
 //! Throughout, *along* means along the time axis and *across* means across the lanes, whichever way time runs on the
 //! screen. A length in *em* is a multiple of the font size. A *mark* is anything drawn, and a *log* is a run recorded
 //! from a real system.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 pub mod audit;
 mod base;
@@ -49,8 +51,7 @@ pub use base::view::{
 pub use base::{palette, text, typeface};
 pub use content::logs::{LogEntry, LogRow, entered, has_logs, logs, longest_log};
 pub use content::sides::{lane_order, shared_lane_order};
-pub use content::stamps::format_logical_clock;
-pub use content::state::{StateNames, state_names};
+pub use content::state::state_names;
 pub use content::status::{clock_error, clock_words};
 pub use content::{critical, differences, focus, groups, search, slower, table};
 pub use layout::Layout;

@@ -79,7 +79,7 @@ impl Histogram {
     }
 
     /// Iterates over non-empty buckets in ascending order, as (example's duration, count, example).
-    pub fn buckets(&self) -> impl Iterator<Item = (Ns, u64, Example)> + '_ {
+    pub(crate) fn buckets(&self) -> impl Iterator<Item = (Ns, u64, Example)> + '_ {
         let between =
             self.places.iter().filter_map(|&index| self.buckets.get(usize::from(index).checked_sub(1)?));
         self.zero.iter().chain(between).chain(&self.never).map(|it| (it.value, it.count, it.example))

@@ -7,6 +7,8 @@
 //!   in slices.
 //!
 //! Memory use depends on the number of windows and calls in flight, not on the length of a run.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod change;
 mod chart;
@@ -29,7 +31,7 @@ pub use histogram::{Example, Histogram};
 pub use job::Job;
 pub use lightcone_diagram::chart::{Cause, Plot};
 pub use plan::Plan;
-pub use query::{Across, By, Keys, Part, Quantity, Query};
+pub use query::{By, Keys, Part, Quantity, Query};
 pub use recorder::{Readings, Recorder, Sample, Series};
 pub use stretch::Stretch;
 pub use windows::Windows;

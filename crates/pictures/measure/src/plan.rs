@@ -114,10 +114,6 @@ impl Plan {
         !self.is_whole && self.chart.sweep.is_none() && self.chart.kind == Kind::Time
     }
 
-    pub fn queries(&self) -> &[Query] {
-        &self.queries
-    }
-
     pub fn runs(&self) -> usize {
         self.cases.len() * self.seeds
     }

@@ -66,7 +66,7 @@ impl Quantity {
         QUANTITY_NAMES.into_iter().map(|(name, _)| name)
     }
 
-    pub fn is_duration(self) -> bool {
+    pub(crate) fn is_duration(self) -> bool {
         matches!(self, Quantity::Percentile(_) | Quantity::Mean | Quantity::Latency | Quantity::Waited)
     }
 
@@ -346,7 +346,7 @@ pub(crate) fn listed(names: impl IntoIterator<Item = impl fmt::Display>) -> Stri
 pub(crate) mod time {
     use super::{Deserialize, Deserializer, Error, Ns, Serializer, Value};
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Ns>, D::Error> {
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Ns>, D::Error> {
         match Value::deserialize(from)? {
             Value::Null => Ok(None),
             Value::String(text) => text.parse().map(Some).map_err(D::Error::custom),
@@ -354,7 +354,7 @@ pub(crate) mod time {
         }
     }
 
-    pub fn serialize<S: Serializer>(time: &Option<Ns>, to: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(time: &Option<Ns>, to: S) -> Result<S::Ok, S::Error> {
         match time.map(|time| (time, time.to_string().replace(' ', ""))) {
             Some((time, text)) if text.parse() == Ok(time) => to.serialize_str(&text),
             Some((time, _)) => to.serialize_u64(time.0),

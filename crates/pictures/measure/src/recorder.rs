@@ -169,7 +169,7 @@ impl Recorder {
         self.gauges.iter_mut().for_each(|gauges| gauges.pass(now));
     }
 
-    pub fn finish(mut self) -> Result<Readings, String> {
+    pub(crate) fn finish(mut self) -> Result<Readings, String> {
         self.advance(u64::MAX)?;
         Ok(self.readings())
     }

@@ -21,7 +21,7 @@ pub struct Windows {
 impl Windows {
     /// Returns a single window: from `keys.from` to `keys.to`, by default the whole run. Without `keys.from`, rates
     /// leave out the time before the workload starts.
-    pub fn whole(keys: &Keys, scenario: &Scenario) -> Windows {
+    pub(crate) fn whole(keys: &Keys, scenario: &Scenario) -> Windows {
         let (from, to) = (keys.from.unwrap_or_default(), keys.to.unwrap_or(Ns::NEVER).min(scenario.until));
         let start = Some(scenario.workload.start).filter(|&start| start < to);
         Windows {
@@ -34,7 +34,7 @@ impl Windows {
 
     /// Returns windows that cover the span of `keys`, aligned to multiples of `width`. The default width is a round
     /// time.
-    pub fn covering(keys: &Keys, scenario: &Scenario, width: Option<Ns>) -> Result<Windows, String> {
+    pub(crate) fn covering(keys: &Keys, scenario: &Scenario, width: Option<Ns>) -> Result<Windows, String> {
         let Windows { from, to, width: span, .. } = Windows::whole(keys, scenario);
         let mut round = (0..19).flat_map(|power| [1, 2, 5].map(|factor| Ns(factor * 10u64.pow(power))));
         let width =

@@ -20,7 +20,7 @@ const TRANSPARENT_INDEX: u8 = 255;
 const COLOUR_CACHE_SLOTS: usize = 1 << 14;
 
 /// The maximum width and height of a GIF.
-pub const MOST_PX: u32 = u16::MAX as u32;
+pub(crate) const MOST_PX: u32 = u16::MAX as u32;
 
 /// A GIF encoder. Takes RGBA frames and ignores their alpha channel.
 pub struct Film {

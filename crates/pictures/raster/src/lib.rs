@@ -8,6 +8,8 @@
 //! assert!(painter.png(svg, 2.0).unwrap().starts_with(b"\x89PNG"));
 //! assert!(painter.pdf(svg).unwrap().starts_with(b"%PDF"));
 //! ```
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 #[cfg(feature = "svg")]
 pub mod film;

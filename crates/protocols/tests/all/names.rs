@@ -56,7 +56,6 @@ fn no_sentence_begins_with_the_article_a() {
     }
     let mut sources = Vec::new();
     let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    files(&crates.join("kit/src"), &mut sources);
     for chapter in fs::read_dir(crates.join("chapters")).expect("the chapters") {
         files(&chapter.expect("a chapter").path().join("src"), &mut sources);
     }

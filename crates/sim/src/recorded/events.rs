@@ -91,7 +91,7 @@ impl Recording {
     }
 
     /// Like `new`, but yields through `pause` between portions of work.
-    pub async fn with_pauses(
+    pub(crate) async fn with_pauses(
         lanes: Vec<String>,
         logged: &[LoggedEvent<'_>],
         messages: &[Message],

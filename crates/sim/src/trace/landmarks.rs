@@ -64,7 +64,11 @@ impl Trace {
         }
     }
 
-    pub fn next_event(&self, now: Key, holds: impl Fn(&Trace, EventId) -> bool) -> Option<(EventId, Key)> {
+    pub(crate) fn next_event(
+        &self,
+        now: Key,
+        holds: impl Fn(&Trace, EventId) -> bool,
+    ) -> Option<(EventId, Key)> {
         let found = self.order()[self.count_until(now)..].iter().copied().find(|&id| holds(self, id))?;
         self.event(found).map(|event| (found, event.key))
     }

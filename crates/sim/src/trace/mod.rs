@@ -248,7 +248,7 @@ impl Trace {
     }
 
     /// Whether this event is a crash during a write to a slow disk.
-    pub fn loses_write(&self, id: EventId) -> bool {
+    pub(crate) fn loses_write(&self, id: EventId) -> bool {
         let writes = self.lane(id.node).map_or(&[][..], |lane| &lane.writes);
         let earlier = &writes[..writes.partition_point(|write| write.event < id.index)];
         earlier.last().is_some_and(|write| write.over == id.index && !write.is_done)

@@ -138,7 +138,12 @@ fn consequence_sentence(session: &dyn Session, id: EventId) -> Option<String> {
 
 /// Describes an outcome of the story: its time and its heading. If the heading gives no reason, the first note of
 /// `event` supplies one. `event` is `None` for a stall.
-pub fn outcome_caption(session: &dyn Session, heading: &Heading, at: Key, event: Option<EventId>) -> String {
+pub(crate) fn outcome_caption(
+    session: &dyn Session,
+    heading: &Heading,
+    at: Key,
+    event: Option<EventId>,
+) -> String {
     let outcome = with_full_stop(&heading.to_string());
     let event = event.filter(|_| heading.detail.is_empty());
     let notes = event.and_then(|id| session.explain(id)).unwrap_or_default().notes;

@@ -16,8 +16,9 @@ mod names;
 mod sentences;
 mod short;
 
+pub(crate) use self::full::outcome_caption;
 pub(crate) use self::full::{abridged, dated, sentences, step, with_full_stop};
-pub use self::full::{caption, outcome_caption, reasons, refusal, spoken};
+pub use self::full::{caption, reasons, refusal, spoken};
 pub use self::names::{Names, clock, list, moment, name, percent};
 pub use self::sentences::{call, decision, is_blank, sentence};
 pub use self::short::{earliness, title, tooltip};

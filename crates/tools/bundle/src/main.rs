@@ -5,6 +5,8 @@
 //!
 //! - `program.js`, the JavaScript bindings: a classic script that defines `wasm_bindgen`, or a Node.js module
 //! - `program_bg.wasm`, the main module
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 use std::error::Error;
 use std::fs;

@@ -1,5 +1,7 @@
 //! A small HTTP server for the page, used by `lightcone serve` and xtask. It serves a folder or files embedded in the
 //! binary, on 127.0.0.1 only. Start with `site.rs`, which maps requests to files.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod failure;
 mod files;

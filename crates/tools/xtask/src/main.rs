@@ -3,6 +3,8 @@
 //!
 //! Each task installs the tools that it needs, or says what is missing. Apart from the server (`lightcone-server`), xtask
 //! links none of our crates: it runs cargo and node and reads their output.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod args;
 mod bench;

@@ -6,7 +6,7 @@ use lightcone_web::state::preferences::Preferences;
 use yew::prelude::*;
 
 #[hook]
-pub fn use_preferences() -> Handle<Preferences> {
+pub(crate) fn use_preferences() -> Handle<Preferences> {
     let store = use_context::<Store<Preferences>>().unwrap_or_default();
     use_store(&store)
 }

@@ -61,7 +61,7 @@ pub enum Fetched {
 
 /// Fetches a lab of the course once `wanted` is true. Also returns a retry callback.
 #[hook]
-pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
+pub(crate) fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
     let missing = use_mut_ref(|| MISSING.take().filter(|(missing, _)| **missing == *id).map(|(_, why)| why));
     let fetched = use_state_eq(|| loaded_lab(id).map_or(Fetched::Coming, Fetched::Here));
     // Changing this counter triggers a retry.
@@ -112,7 +112,7 @@ pub enum Refused {
 }
 
 /// The title (file and line, or "No lab") and the reason of a refusal.
-pub fn describe_refusal(refused: &Refused) -> (String, String) {
+pub(crate) fn describe_refusal(refused: &Refused) -> (String, String) {
     match refused {
         Refused::Bad(bad) => (format!("{}, line {}", bad.file, bad.line), bad.text.clone()),
         Refused::Missing(why) => ("No lab".to_owned(), why.clone()),

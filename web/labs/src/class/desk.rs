@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::homework::Shared;
 
 /// Ends the name of a file for students.
-pub const FOR_STUDENTS: &str = ".students.txt";
+pub(crate) const FOR_STUDENTS: &str = ".students.txt";
 
 #[derive(Clone, Default)]
 pub struct Desk {

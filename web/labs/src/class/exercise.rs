@@ -17,7 +17,7 @@ use crate::reader::mastery::{SKETCH, Streak};
 
 /// An endless series of random exercises.
 #[component]
-pub fn Practising(props: &PracticeStep) -> Html {
+pub(crate) fn Practising(props: &PracticeStep) -> Html {
     let drill = use_drill(props, || dom::chance() as u32);
     let practice = props.practice;
     let seed = drill.seed;
@@ -64,7 +64,7 @@ pub fn Practising(props: &PracticeStep) -> Html {
 
 /// Resumes the saved drill, and saves each change. A presentation neither shows nor replaces the saved answers.
 #[hook]
-pub fn use_drill<F: FnOnce() -> u32>(step: &PracticeStep, first_seed: F) -> UseReducerHandle<Drill> {
+pub(crate) fn use_drill<F: FnOnce() -> u32>(step: &PracticeStep, first_seed: F) -> UseReducerHandle<Drill> {
     let is_presented = step.beat.is_some();
     let drill = use_reducer(|| match step.saved.as_ref().filter(|_| !step.is_review) {
         Some(saved) if is_presented => Drill { seed: saved.seed, ..Drill::default() },

@@ -13,7 +13,7 @@ pub fn listed(list: &FileList) -> Vec<File> {
 }
 
 /// Reads a file. Returns `None` for a hidden file inside a selected folder.
-pub async fn read_file(file: &File) -> Option<Upload> {
+pub(crate) async fn read_file(file: &File) -> Option<Upload> {
     let path = string_property(file, "webkitRelativePath");
     match path.split_once('/') {
         Some((_, inner)) if Upload::is_hidden(inner) => None,
@@ -28,14 +28,14 @@ async fn read(path: String, file: File) -> Upload {
 }
 
 /// The `FileSystemEntry` of each dropped item, if a folder is among them. The browser gives these only during the event.
-pub fn entries_with_folder(data: &DataTransfer) -> Option<Vec<JsValue>> {
+pub(crate) fn entries_with_folder(data: &DataTransfer) -> Option<Vec<JsValue>> {
     let items = Array::from(&Reflect::get(data, &"items".into()).ok()?);
     let entries = items.iter().filter_map(|item| method(&item, "webkitGetAsEntry").ok()?.call0(&item).ok());
     let entries: Vec<JsValue> = entries.filter(JsValue::is_object).collect();
     entries.iter().any(is_folder).then_some(entries)
 }
 
-pub async fn read_entries(mut entries: Vec<JsValue>) -> Vec<Upload> {
+pub(crate) async fn read_entries(mut entries: Vec<JsValue>) -> Vec<Upload> {
     let mut files = Vec::new();
     while let Some(entry) = entries.pop() {
         let path = string_property(&entry, "fullPath").trim_start_matches('/').to_owned();

@@ -25,7 +25,7 @@ pub struct Props {
 }
 
 #[component]
-pub fn Grading(props: &Props) -> Html {
+pub(crate) fn Grading(props: &Props) -> Html {
     let grader = &props.grader;
     // The (row, item) indices of the table cell whose exercise or program is shown in detail.
     let chosen = use_state_eq(|| None::<(usize, usize)>);

@@ -34,7 +34,7 @@ impl State {
 }
 
 #[hook]
-pub fn use_marking(grader: &Shared<Grader>, files: &[Shared<Upload>]) -> UseStateHandle<State> {
+pub(crate) fn use_marking(grader: &Shared<Grader>, files: &[Shared<Upload>]) -> UseStateHandle<State> {
     let state = use_state(|| State::at_file(0));
     let setter = state.setter();
     use_effect_with((grader.clone(), files.to_vec()), move |input| {

@@ -26,7 +26,8 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 use yew::prelude::*;
 
-pub use self::files::{entries_with_folder, listed};
+pub(crate) use self::files::entries_with_folder;
+pub use self::files::listed;
 use crate::reader::drill::{Drill, DrillAction};
 use crate::reader::mastery::{Attempt, Mastery, Streak};
 use crate::reader::progress::{Progress, ProgressAction};
@@ -73,7 +74,11 @@ impl PracticeStep {
         }
     }
 
-    pub fn saved_in(progress: &UseReducerHandle<Progress>, key: String, practice: Practice) -> PracticeStep {
+    pub(crate) fn saved_in(
+        progress: &UseReducerHandle<Progress>,
+        key: String,
+        practice: Practice,
+    ) -> PracticeStep {
         let dispatcher = progress.dispatcher();
         let change = Callback::from(move |action| dispatcher.dispatch(action));
         PracticeStep {
@@ -149,7 +154,7 @@ pub fn topics(route: &str, number: usize, progress: UseReducerHandle<Progress>) 
 }
 
 /// Starts a round with a fresh question for each missed case. `None` if there is no such case.
-pub fn repeat_button(progress: &Progress, is_main: bool) -> Option<Html> {
+pub(crate) fn repeat_button(progress: &Progress, is_main: bool) -> Option<Html> {
     let label = match progress.mastery().misses() {
         0 => return None,
         1 => "Repeat my miss".to_owned(),
@@ -178,13 +183,13 @@ fn is_open() -> bool {
 
 /// Opens dropped items that include a folder. They are assumed to be hand-ins or an exercise, and go to the homework
 /// page.
-pub fn open_folder(entries: Vec<JsValue>) {
+pub(crate) fn open_folder(entries: Vec<JsValue>) {
     spawn_local(async move { deliver(files::read_entries(entries).await) });
 }
 
 /// Opens files as homework if one is an assignment, a hand-in or an archive, or if the homework page is open. Otherwise
 /// passes the first to `open_other`.
-pub fn open_files(files: Vec<File>, open_other: impl FnOnce(File) + 'static) {
+pub(crate) fn open_files(files: Vec<File>, open_other: impl FnOnce(File) + 'static) {
     spawn_local(async move {
         let mut loaded = Vec::new();
         for file in &files {

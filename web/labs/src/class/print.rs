@@ -18,7 +18,7 @@ pub struct Props {
 }
 
 #[component]
-pub fn PrintButtons(&Props { practice }: &Props) -> Html {
+pub(crate) fn PrintButtons(&Props { practice }: &Props) -> Html {
     let keys = use_state(|| None::<(Practice, Rc<str>)>);
     let onsheets = {
         let keys = keys.setter();

@@ -18,7 +18,7 @@ pub fn address(scenario: Scenario) -> String {
 
 /// The URL that opens an exercise's starter code in the sandbox. For a lecturer's own exercise, the URL includes the
 /// students' copy of that exercise.
-pub fn start_address(problem: &Problem, entry: &ProtocolEntry) -> String {
+pub(crate) fn start_address(problem: &Problem, entry: &ProtocolEntry) -> String {
     let document = Document::from(problem.scenario(entry, &problem.start));
     format!("{}#{}", dom::home(), link::fragment(&document))
 }

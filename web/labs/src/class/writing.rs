@@ -34,7 +34,7 @@ pub struct Props {
 
 /// A field for the text of an assignment. The browser keeps the text, so that the lecturer can come back to it.
 #[component]
-pub fn Writing(props: &Props) -> Html {
+pub(crate) fn Writing(props: &Props) -> Html {
     let text = use_state_eq(|| {
         let latest = || {
             texts::all(Store::Written).into_iter().next().filter(|_| !props.is_afresh).map(|kept| kept.text)

@@ -10,11 +10,11 @@ use crate::reader::progress::Progress;
 use crate::reader::review::Review;
 use crate::reader::way::Course;
 
-pub fn closing_page(key: String, course: Course, progress: UseReducerHandle<Progress>) -> Html {
+pub(crate) fn closing_page(key: String, course: Course, progress: UseReducerHandle<Progress>) -> Html {
     html! { <page::End {key} {course} {progress} /> }
 }
 
-pub fn review_page(key: String, review: Review, progress: UseReducerHandle<Progress>) -> Html {
+pub(crate) fn review_page(key: String, review: Review, progress: UseReducerHandle<Progress>) -> Html {
     html! { <question::Question {key} {review} {progress} /> }
 }
 

@@ -8,10 +8,10 @@ use crate::reader::progress::Progress;
 use crate::reader::standing::tally;
 use crate::reader::way::{Course, Onward, onward};
 
-pub const SANDBOXES: &str = "Sandboxes";
+pub(crate) const SANDBOXES: &str = "Sandboxes";
 
 /// The chapter to show initially: that of the reader's current or next lab.
-pub fn first_chapter(progress: &Progress) -> &'static str {
+pub(crate) fn first_chapter(progress: &Progress) -> &'static str {
     match onward(progress, Course::current(progress)) {
         Onward::Start(lab) | Onward::Continue(lab, _) | Onward::Next(lab) => &lab.chapter,
         Onward::Through => CHAPTERS[0],

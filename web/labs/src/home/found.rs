@@ -13,7 +13,7 @@ use crate::reader::progress::Progress;
 const FIRST_HITS: usize = 6;
 
 lazy::chunk! {
-    pub static FOUND: found_labs(Props) = |props| html! { <Found ..props.clone() /> };
+    pub(crate) static FOUND: found_labs(Props) = |props| html! { <Found ..props.clone() /> };
 }
 
 #[derive(Clone, Properties, PartialEq)]

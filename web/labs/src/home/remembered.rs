@@ -23,7 +23,7 @@ enum Outcome {
 }
 
 #[component]
-pub fn Remembered(props: &Props) -> Html {
+pub(crate) fn Remembered(props: &Props) -> Html {
     let outcome = use_state_eq(|| None::<Outcome>);
     let progress = &props.progress;
     let keeping = use_keeping(progress, backup::tab_address);

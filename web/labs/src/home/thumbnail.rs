@@ -72,7 +72,7 @@ impl Drawn {
 }
 
 #[component]
-pub fn Thumbnail(props: &Props) -> Html {
+pub(crate) fn Thumbnail(props: &Props) -> Html {
     let node = use_node_ref();
     let in_sight = use_in_sight(&node) == Some(true);
     let (lab, _) = use_lab(props.id, in_sight);

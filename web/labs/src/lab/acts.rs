@@ -34,7 +34,7 @@ pub struct StepActions {
 /// `helped` tracks whether the sandbox's run was supplied by the lab, such as a revealed solution, rather than made by
 /// the reader.
 #[hook]
-pub fn use_acts(
+pub(crate) fn use_acts(
     sandbox: &Actions,
     known: &LoadedLab,
     step: usize,

@@ -30,7 +30,7 @@ pub struct BuildUp {
 /// Starts at the step's first part. Shows the whole step at once if the reader has seen it, or if the URL carries a
 /// run.
 #[hook]
-pub fn use_build_up(sandbox: &Actions, known: &LoadedLab, step: usize, is_seen: bool) -> BuildUp {
+pub(crate) fn use_build_up(sandbox: &Actions, known: &LoadedLab, step: usize, is_seen: bool) -> BuildUp {
     let build_up = use_memo((known.clone(), step), |_| {
         let pauses: Vec<usize> = known.lab.steps[step].pauses().iter().map(|pause| pause.blocks).collect();
         let has_run = window().location().hash().is_ok_and(|hash| hash.contains('?'));
@@ -75,7 +75,7 @@ impl BuildUp {
     }
 
     /// Renders the line above the latest part, if that part begins after the first `blocks` blocks of text.
-    pub fn divider(&self, blocks: usize) -> Option<Html> {
+    pub(crate) fn divider(&self, blocks: usize) -> Option<Html> {
         (self.pauses.get(self.previous()?) == Some(&blocks))
             .then(|| html! { <hr ref={self.divider.clone()} class="latest-part" /> })
     }

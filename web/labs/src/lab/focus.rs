@@ -13,7 +13,7 @@ use yew::prelude::*;
 const CHECKS_MS: [u32; 2] = [30, 400];
 
 #[hook]
-pub fn use_kept_focus(is_wanted: bool) {
+pub(crate) fn use_kept_focus(is_wanted: bool) {
     // The last focused element and its ancestors, which cannot be found once it is removed.
     let path = use_mut_ref(Vec::new);
     use_memo((), |()| {

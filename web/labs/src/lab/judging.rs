@@ -13,7 +13,7 @@ use crate::reader::progress::{Progress, ProgressAction};
 /// Judges the sandbox's run against the step's task, regardless of the playhead. Returns `Waiting` unless `is_own`,
 /// which means that the run is the reader's work.
 #[hook]
-pub fn use_verdict(sandbox: &Actions, known: &LoadedLab, step: usize, is_own: bool) -> Verdict {
+pub(crate) fn use_verdict(sandbox: &Actions, known: &LoadedLab, step: usize, is_own: bool) -> Verdict {
     let doc = sandbox.doc.get();
     let made = is_own.then(|| (doc.scenario.clone(), doc.run.clone()));
     let verdict = use_memo((known.clone(), step, made), |(known, step, made)| {
@@ -25,7 +25,12 @@ pub fn use_verdict(sandbox: &Actions, known: &LoadedLab, step: usize, is_own: bo
 }
 
 #[hook]
-pub fn use_solved(known: &LoadedLab, step: usize, is_done: bool, progress: &UseReducerHandle<Progress>) {
+pub(crate) fn use_solved(
+    known: &LoadedLab,
+    step: usize,
+    is_done: bool,
+    progress: &UseReducerHandle<Progress>,
+) {
     let progress = progress.dispatcher();
     use_effect_with((known.clone(), step, is_done), move |(known, step, is_done)| {
         if *is_done {
@@ -36,7 +41,7 @@ pub fn use_solved(known: &LoadedLab, step: usize, is_done: bool, progress: &UseR
 
 /// Records the reader's attempt at a task, for homework.
 #[hook]
-pub fn use_edits(
+pub(crate) fn use_edits(
     known: &LoadedLab,
     step: usize,
     made: Option<&Document>,

@@ -34,7 +34,7 @@ pub struct Visit {
 }
 
 #[hook]
-pub fn use_visit(known: &LoadedLab, step: usize, is_asked: bool) -> Rc<Visit> {
+pub(crate) fn use_visit(known: &LoadedLab, step: usize, is_asked: bool) -> Rc<Visit> {
     let holds_task = is_asked && known.lab.steps[step].task.is_some();
     let visit =
         use_memo((known.clone(), step), |_| Visit { holds_task: Store::new(holds_task), ..Visit::default() });
@@ -129,7 +129,7 @@ impl Lead {
     }
 
     /// Replaces the answer's picture with the task's own run and moment, and shows the task.
-    pub fn begin_task(&self) {
+    pub(crate) fn begin_task(&self) {
         self.visit.holds_task.set(false);
         self.visit.stop.set(Some(Ask::Task));
         self.acts.onagain.emit(());

@@ -25,7 +25,11 @@ pub struct SavedRun {
 /// Saves the displayed run after each edit, and again with its playhead and view when the reader leaves. `own` is
 /// `(step, helped)`, or `None` while the run is not the reader's work. Returns a callback that saves immediately.
 #[hook]
-pub fn use_remembering(sandbox: &Actions, known: &LoadedLab, own: Option<(usize, bool)>) -> Callback<()> {
+pub(crate) fn use_remembering(
+    sandbox: &Actions,
+    known: &LoadedLab,
+    own: Option<(usize, bool)>,
+) -> Callback<()> {
     let latest = use_latest(own.map(|own| (own, sandbox.scenes.get().count)));
     let save = use_callback((sandbox.clone(), known.id.clone()), move |(), (sandbox, id)| {
         // Another scene may have opened since the last render, and `own` does not describe that one.

@@ -1,6 +1,6 @@
 //! One lab: its text beside the sandbox.
 
-pub mod acts;
+pub(crate) mod acts;
 mod build_up;
 pub mod fetched;
 pub(crate) mod focus;
@@ -9,13 +9,13 @@ mod judging;
 mod lead;
 mod mine;
 mod open_answer;
-pub mod origin;
+pub(crate) mod origin;
 mod outcome;
 pub mod page;
 pub(crate) mod prediction;
 mod presenting;
 pub(crate) mod share;
-pub mod staging;
+pub(crate) mod staging;
 mod steps;
 mod task;
 mod tools;

@@ -27,7 +27,7 @@ pub struct Props {
 }
 
 #[component]
-pub fn OpenAnswer(props: &Props) -> Html {
+pub(crate) fn OpenAnswer(props: &Props) -> Html {
     let Props { known, step, answers, .. } = props;
     let of = &known.lab.steps[*step];
     let (input, slip) = (use_state_eq(String::new), use_state_eq(|| None::<String>));

@@ -137,7 +137,7 @@ fn use_number_keys(sandbox: &Actions, open: Option<&Question>, choose: Callback<
 }
 
 /// Ignores the second half of a double click. Its first half may have brought the button under the pointer.
-pub fn on_single_click(act: impl Fn() + 'static) -> Callback<MouseEvent> {
+pub(crate) fn on_single_click(act: impl Fn() + 'static) -> Callback<MouseEvent> {
     Callback::from(move |event: MouseEvent| {
         if event.detail() < 2 {
             act();

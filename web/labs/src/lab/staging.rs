@@ -22,7 +22,7 @@ pub fn differs(known: &LoadedLab, step: usize, made: &Document) -> bool {
 /// Opens a step's run when the reader arrives at it or returns from presenting. The reader's edits stay if the previous step had
 /// the same scenario, and this one asks nothing. Returns whether the sandbox has been given this step's run, which may then be judged.
 #[hook]
-pub fn use_stage(
+pub(crate) fn use_stage(
     sandbox: &Actions,
     known: &LoadedLab,
     place: (usize, Option<usize>),

@@ -58,7 +58,7 @@ impl Unread {
 
     /// Scrolls to the first piece that has not been wholly in sight, but to none below the element that matches `last`.
     /// Returns `false` if scrolling can show nothing more.
-    pub fn show_next(&self, last: Option<&str>) -> bool {
+    pub(crate) fn show_next(&self, last: Option<&str>) -> bool {
         let Some(text) = text() else { return false };
         let height = f64::from(text.client_height());
         self.measure();

@@ -53,7 +53,7 @@ fn href(address: &str, spot: Option<Spot>) -> String {
     format!("#{ROUTE}{address}{spot}")
 }
 
-pub fn outline_of(route: &str) -> Option<String> {
+pub(crate) fn outline_of(route: &str) -> Option<String> {
     parse(route).map(|(address, _)| href(address, None))
 }
 
@@ -81,7 +81,7 @@ pub async fn open(name: &str, text: &str) -> Option<Result<(), Refused>> {
 }
 
 /// Renders a link that presents the next lab, within the course lecture that contains it.
-pub fn next_lab(id: &str) -> Option<Html> {
+pub(crate) fn next_lab(id: &str) -> Option<Html> {
     let next = way::next(id)?;
     let href = course().iter().enumerate().find_map(|(number, lecture)| {
         let item = lecture.items.iter().position(|item| *item == Item::lab(next))?;

@@ -22,7 +22,7 @@ impl Draft {
         serde_json::to_string(self).is_ok_and(|json| Store::Answers.set(&json))
     }
 
-    pub fn has_other_name(&self, other: &Draft) -> bool {
+    pub(crate) fn has_other_name(&self, other: &Draft) -> bool {
         let [ours, theirs] = [self, other].map(|draft| tidy(&draft.name).to_lowercase());
         !ours.is_empty() && !theirs.is_empty() && ours != theirs
     }

@@ -61,7 +61,7 @@ pub fn key(lab: &str, step: usize, practice: Practice) -> String {
 }
 
 /// Drops damaged drills or mastery, so that they do not cost the reader the answers that count for homework.
-pub fn read_or_drop<'de, D: Deserializer<'de>, T: Default + DeserializeOwned>(
+pub(crate) fn read_or_drop<'de, D: Deserializer<'de>, T: Default + DeserializeOwned>(
     source: D,
 ) -> Result<T, D::Error> {
     Ok(serde_json::from_value(Value::deserialize(source)?).unwrap_or_default())

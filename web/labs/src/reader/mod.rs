@@ -2,10 +2,10 @@
 
 pub mod backup;
 pub mod draft;
-pub mod drill;
-pub mod mastery;
+pub(crate) mod drill;
+pub(crate) mod mastery;
 pub mod progress;
-pub mod review;
+pub(crate) mod review;
 pub mod round;
 pub mod short;
 pub mod standing;

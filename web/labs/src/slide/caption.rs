@@ -28,7 +28,7 @@ pub struct Props {
 }
 
 #[component]
-pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
+pub(crate) fn LabSlide(Props { slide, beat }: &Props) -> Html {
     let (sandbox, lab, of, step, part) =
         (&slide.player.actions, &beat.lab, beat.source(), beat.step, beat.part);
     let known = LoadedLab { id: beat.id.clone(), lab: lab.clone() };

@@ -83,7 +83,7 @@ pub fn Slide(props: &SlideProps) -> Html {
     framed(props, None, html! { <div class="caption-told" aria-live="polite">{ text }</div> })
 }
 
-pub fn place_in_item(beat: &Beat) -> String {
+pub(crate) fn place_in_item(beat: &Beat) -> String {
     format!("{} · {} of {}", beat.label, beat.press + 1, beat.presses)
 }
 
@@ -135,7 +135,7 @@ fn framed(props: &SlideProps, part: Option<&'static str>, text: Html) -> Html {
 /// Keeps the presenter window up to date, and passes its commands to `execute`. `whole` is "lab" or "lecture", and `place` describes
 /// the player's position in it.
 #[hook]
-pub fn use_presenter_window(
+pub(crate) fn use_presenter_window(
     player: &Player,
     whole: &'static str,
     place: fn(&Player) -> String,

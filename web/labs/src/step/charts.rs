@@ -32,7 +32,7 @@ impl Charts<'_> {
 
     /// Renders the charts below the diagram. Those that come after the step's question or task appear only if
     /// `shows_after`.
-    pub fn on_stage(&self, shows_after: bool) -> Option<Html> {
+    pub(crate) fn on_stage(&self, shows_after: bool) -> Option<Html> {
         self.with_note(|chart| shows_after || !chart.is_after)
     }
 
@@ -53,7 +53,7 @@ impl Charts<'_> {
 
     /// Renders the charts for a beat of a presentation. At the last beat, charts that follow the question or task
     /// replace the others.
-    pub fn for_presentation(&self, beat: StepBeat) -> Option<Html> {
+    pub(crate) fn for_presentation(&self, beat: StepBeat) -> Option<Html> {
         let step = self.step.0;
         let is_after = step.beats().last() == Some(&beat) && step.charts.iter().any(|chart| chart.is_after);
         let width = gloo::utils::body().client_width();

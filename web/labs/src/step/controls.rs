@@ -64,7 +64,7 @@ pub struct Controls {
 
 /// `is_asked` is whether the step's question is still unanswered.
 #[hook]
-pub fn use_controls(
+pub(crate) fn use_controls(
     sandbox: &Actions,
     known: &LoadedLab,
     step: usize,

@@ -32,7 +32,7 @@ pub struct FocusLinks {
 }
 
 #[hook]
-pub fn use_focus_links(sandbox: &Actions, known: &LoadedLab, step: usize) -> FocusLinks {
+pub(crate) fn use_focus_links(sandbox: &Actions, known: &LoadedLab, step: usize) -> FocusLinks {
     // The index of the clicked focus link, and the document that was shown before the click.
     let chosen = use_scene_state::<(usize, Rc<Document>)>(sandbox);
     let all = use_memo((known.clone(), step), |(known, step)| of_step(known, *step));
@@ -135,7 +135,7 @@ pub struct Props {
 /// A focus link, which needs a `FocusLinks` context. Rendered as a `span`, because a `button` cannot wrap across
 /// lines.
 #[component]
-pub fn FocusLink(props: &Props) -> Html {
+pub(crate) fn FocusLink(props: &Props) -> Html {
     let links = use_context::<FocusLinks>();
     let index = links.as_ref().and_then(|links| links.all.iter().position(|(to, _)| *to == props.to));
     let (Some(links), Some(index)) = (links, index) else { return props.children.clone() };

@@ -1,7 +1,7 @@
 //! The parts of a step that a lab, a slide and a review all show.
 
 pub mod charts;
-pub mod controls;
+pub(crate) mod controls;
 pub mod focus_links;
 pub mod keys;
 pub mod prose;

@@ -47,7 +47,7 @@ impl<'a> ProseRenderer<'a> {
     }
 
     /// Like `blocks`, but inserts `between(n)` after the first `n` blocks.
-    pub fn blocks_with(&self, blocks: &[Block], between: impl Fn(usize) -> Option<Html>) -> Html {
+    pub(crate) fn blocks_with(&self, blocks: &[Block], between: impl Fn(usize) -> Option<Html>) -> Html {
         let at = |index: usize| {
             let more =
                 between(index).map(|more| html! { <div key={format!("before {index}")}>{ more }</div> });
@@ -174,7 +174,7 @@ fn link(to: &Target, content: Html, onspot: &Callback<Spot>) -> Html {
     }
 }
 
-pub fn unlinked(blocks: &[Block]) -> Html {
+pub(crate) fn unlinked(blocks: &[Block]) -> Html {
     let onspot = Callback::noop();
     ProseRenderer { has_links: false, ..ProseRenderer::new(&onspot, &[]) }.blocks(blocks)
 }

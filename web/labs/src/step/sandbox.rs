@@ -29,7 +29,7 @@ fn config() -> Config {
 
 /// Creates a sandbox's stores and a player of these beats. Renders again when the beat, the scene or the run changes.
 #[hook]
-pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
+pub(crate) fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
     let preferences = use_preferences().store();
     let player = use_memo((), |()| Player {
         actions: Actions::for_scenes(preferences, config()),
@@ -56,7 +56,7 @@ pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
 
 /// State that is cleared whenever another scene opens.
 #[hook]
-pub fn use_scene_state<T: PartialEq + 'static>(sandbox: &Actions) -> UseStateHandle<Option<T>> {
+pub(crate) fn use_scene_state<T: PartialEq + 'static>(sandbox: &Actions) -> UseStateHandle<Option<T>> {
     let state = use_state_eq(|| None);
     let scenes = use_store(&sandbox.scenes);
     use_memo(scenes.count, |_| state.set(None));
@@ -65,7 +65,7 @@ pub fn use_scene_state<T: PartialEq + 'static>(sandbox: &Actions) -> UseStateHan
 
 /// Returns the playhead's time, or `None` unless `is_wanted`. The time is not updated while the run plays.
 #[hook]
-pub fn use_playhead(sandbox: &Actions, is_wanted: bool) -> Option<Ns> {
+pub(crate) fn use_playhead(sandbox: &Actions, is_wanted: bool) -> Option<Ns> {
     let doc =
         use_store_by(&sandbox.doc, move |doc| (is_wanted && !doc.playback.playing).then_some(doc.now.at));
     (is_wanted && sandbox.is_ready()).then_some(doc.now.at)

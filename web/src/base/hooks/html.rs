@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 /// Caches the markup from `render`. It is rebuilt, and diffed by Yew, only when `key` changes.
 #[hook]
-pub fn use_html<K, F>(key: K, render: F) -> Html
+pub(crate) fn use_html<K, F>(key: K, render: F) -> Html
 where
     K: PartialEq + 'static,
     F: FnOnce() -> Html,

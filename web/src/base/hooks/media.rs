@@ -22,7 +22,7 @@ pub fn use_media(query: &'static str) -> bool {
 }
 
 /// Returns the text size in px for presenting in a sandbox of this size. A hosted sandbox shares the screen with a slide's text.
-pub fn hall_px((width, height): (f64, f64), is_hosted: bool) -> f64 {
+pub(crate) fn hall_px((width, height): (f64, f64), is_hosted: bool) -> f64 {
     let scale = |usual_width: f64, usual_height: f64| (width / usual_width).min(height / usual_height);
     let scale =
         if is_hosted { scale(1_280.0, 400.0).max(scale(900.0, 720.0)) } else { scale(1_280.0, 720.0) };

@@ -27,7 +27,7 @@ where
 
 /// Scrolls to the panel that contains the returned element, if the reader has just expanded it.
 #[hook]
-pub fn use_reveal_panel() -> NodeRef {
+pub(crate) fn use_reveal_panel() -> NodeRef {
     let node = use_node_ref();
     use_effect_with(node.clone(), |node| {
         // Wait until the element is attached to the page.

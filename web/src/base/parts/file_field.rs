@@ -16,7 +16,7 @@ pub struct FileFieldProps {
 }
 
 #[component]
-pub fn FileField(props: &FileFieldProps) -> Html {
+pub(crate) fn FileField(props: &FileFieldProps) -> Html {
     let field = use_node_ref();
     let onclick = {
         let field = field.clone();

@@ -21,7 +21,7 @@ pub enum Area {
 }
 
 /// The address of a route of the labs' page, from any page.
-pub fn in_labs(route: &str) -> String {
+pub(crate) fn in_labs(route: &str) -> String {
     format!("{}#{route}", dom::labs())
 }
 

@@ -57,7 +57,7 @@ struct Stage {
 /// Computes and renders a chart. After a change, the previous plot stays until the new one has partial results. The
 /// previous lines are then drawn faintly with the new ones.
 #[component]
-pub fn LiveChart(props: &LiveChartProps) -> Html {
+pub(crate) fn LiveChart(props: &LiveChartProps) -> Html {
     style::adopt_file(CSS);
     let stage = use_state(|| None::<Result<Stage, String>>);
     let finished = use_mut_ref(|| None::<(Rc<Chart>, Rc<Plot>)>);

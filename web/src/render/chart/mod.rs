@@ -6,8 +6,9 @@ pub mod plot;
 
 use yew::prelude::*;
 
-pub use self::live::{LiveChart, LiveChartProps};
-pub use self::plot::{Playhead, PlotView, PlotViewProps};
+pub(crate) use self::live::LiveChart;
+pub use self::live::LiveChartProps;
+pub use self::plot::{Playhead, PlotView};
 use crate::base::lazy;
 
 pub(crate) const CSS: &str = "chart.css";

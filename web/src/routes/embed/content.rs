@@ -19,7 +19,7 @@ const LAB_PREFIX: &str = "lab/";
 const MAX_TEXT_PX: f64 = 48.0;
 /// The width below which a frame gets the phone layout. A story then asks for at least this many px of height. Keep it
 /// equal to the breakpoint in deck.css.
-pub const PHONE_PX: f64 = 560.0;
+pub(crate) const PHONE_PX: f64 = 560.0;
 
 pub enum Content {
     Run(Box<Document>),

@@ -17,7 +17,7 @@ const SWIPE_PX: f64 = 40.0;
 
 /// Tracks whether the frame has the focus. A click or tap focuses it, but a swipe does not.
 #[hook]
-pub fn use_hold() -> bool {
+pub(crate) fn use_hold() -> bool {
     let held = use_state_eq(|| document().has_focus().unwrap_or_default());
     let set = held.setter();
     use_effect_with((), move |()| {
@@ -32,7 +32,7 @@ pub fn use_hold() -> bool {
 
 /// In a slide deck, forwards swipes over an unfocused frame to the host as arrow keys, so that they change the slide.
 #[hook]
-pub fn use_swipes(keys: Keys, host: &HostChannel, held: bool) {
+pub(crate) fn use_swipes(keys: Keys, host: &HostChannel, held: bool) {
     use_effect_with((keys != Keys::Usual && !held, host.clone()), |(is_deck, host)| {
         let listeners = is_deck.then(|| {
             let from = Rc::new(Cell::new(None));

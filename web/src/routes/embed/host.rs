@@ -94,7 +94,7 @@ fn primitive_to_json(value: &JsValue) -> Value {
 }
 
 #[hook]
-pub fn use_host(host: &HostChannel, execute: Callback<HostMessage>) {
+pub(crate) fn use_host(host: &HostChannel, execute: Callback<HostMessage>) {
     use_effect_with((host.clone(), execute), |(host, execute)| {
         let (host, execute) = (host.clone(), execute.clone());
         let listener = EventListener::new(&window(), "message", move |event| {

@@ -41,7 +41,12 @@ fn is_used(keys: Keys, ask: &Ask) -> bool {
 
 /// Handles keys anywhere in the frame. `close` is `Some` while there is something for Escape to close.
 #[hook]
-pub fn use_frame_keys(keys: Keys, host: &HostChannel, execute: Callback<Ask>, close: Option<Callback<()>>) {
+pub(crate) fn use_frame_keys(
+    keys: Keys,
+    host: &HostChannel,
+    execute: Callback<Ask>,
+    close: Option<Callback<()>>,
+) {
     let close = use_latest(close);
     use_effect_with((keys, host.clone(), execute), move |(keys, host, execute)| {
         let (keys, host, execute) = (*keys, host.clone(), execute.clone());

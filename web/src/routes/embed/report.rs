@@ -58,7 +58,7 @@ pub trait Snapshots {
 
 /// Returns whether the frame has the focus.
 #[hook]
-pub fn use_host(embed: &Props, shown: Shown) -> bool {
+pub(crate) fn use_host(embed: &Props, shown: Shown) -> bool {
     let Props { host, opened, keys, .. } = embed;
     use_wanting(host, shown.wanted_size);
     what_if::use_notice(host, shown.is_what_if);

@@ -36,7 +36,7 @@ pub fn execute(ask: &Ask, actions: &Actions) {
 }
 
 /// A warning stays only until the reader's next command.
-pub fn dismiss_warning(ask: &Ask, actions: &Actions) {
+pub(crate) fn dismiss_warning(ask: &Ask, actions: &Actions) {
     if !matches!(ask, Ask::ReportState | Ask::Figure) {
         actions.doc.dispatch(DocumentAction::Banner(BannerAction::Dismiss));
     }
@@ -52,7 +52,7 @@ fn step_to_adjacent_beat(actions: &Actions, is_forward: bool) {
     actions.command(PlayerCommand::Beat(is_forward));
 }
 
-pub fn close_menus(actions: &Actions) {
+pub(crate) fn close_menus(actions: &Actions) {
     actions.pop.set(None);
     actions.pick.set(None);
     actions.view_state.dispatch(ViewAction::Ask(None));
@@ -65,7 +65,7 @@ pub fn caption(doc: &OpenDocument) -> AttrValue {
 /// Tells the host page when a what-if begins or ends, so that a slide deck can forward its navigation keys to the frame
 /// meanwhile.
 #[hook]
-pub fn use_notice(host: &HostChannel, on: bool) {
+pub(crate) fn use_notice(host: &HostChannel, on: bool) {
     use_effect_with(on.then(|| host.clone()), |host| {
         let host = host.clone();
         let tell = move |on| host.iter().for_each(|host| host.send(&Notice::WhatIf { on }, None));

@@ -24,7 +24,7 @@ use crate::state::preferences::use_dark;
 
 /// Shows the welcome until the reader opens a run, and the sandbox from then on.
 #[component]
-pub fn Door() -> Html {
+pub(crate) fn Door() -> Html {
     let sandbox = use_state(|| None::<Actions>);
     let enter = use_callback(sandbox.setter(), |(), sandbox| {
         let actions = address::start();

@@ -28,7 +28,7 @@ const TEXT_PX: f64 = 14.0;
 const MIN_LOOKAHEAD: Ns = Ns::s(2);
 
 impl Actions {
-    pub fn toggle_endings(&self) {
+    pub(crate) fn toggle_endings(&self) {
         if self.view_state.get().before.is_some() {
             return self.view_state.dispatch(ViewAction::Ask(None));
         }

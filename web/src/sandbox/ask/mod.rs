@@ -57,7 +57,7 @@ impl Actions {
     }
 
     /// False for a log or a sketch, which records no reasons for its events, and while a lab waits for an answer.
-    pub fn can_ask_why(&self) -> bool {
+    pub(crate) fn can_ask_why(&self) -> bool {
         self.doc.get().scenario.features().has_causes && !self.has_open_question()
     }
 
@@ -120,7 +120,7 @@ pub fn answer(doc: &OpenDocument, view_state: &ViewState) -> Option<Answer> {
 }
 
 #[hook]
-pub fn use_answer(doc: &OpenDocument, view_state: &ViewState) -> Rc<Option<Answer>> {
+pub(crate) fn use_answer(doc: &OpenDocument, view_state: &ViewState) -> Rc<Option<Answer>> {
     use_memo(view_state.question.map(|question| (question, doc.run.clone(), doc.now)), |_| {
         answer(doc, view_state)
     })
@@ -135,7 +135,7 @@ pub struct AnswerLineProps {
 
 /// The question buttons or the current answer. Place it before a caption: an answer hides the caption and the rule.
 #[component]
-pub fn AnswerLine(props: &AnswerLineProps) -> Html {
+pub(crate) fn AnswerLine(props: &AnswerLineProps) -> Html {
     let actions = use_actions();
     let view_state = use_store(&actions.view_state);
     let pick = *use_store(&actions.pick);

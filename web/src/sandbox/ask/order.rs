@@ -38,7 +38,7 @@ impl Actions {
 
     /// Starts a comparison with the selected event. If one is already open, the selected event becomes its second
     /// event.
-    pub fn ask_order(&self) {
+    pub(crate) fn ask_order(&self) {
         if let Some(id) = self.selected_event().filter(|_| self.can_ask_order()) {
             self.ask(Question::Order(self.view_state.get().pair().map_or(id, |(first, _)| first), id));
         }
@@ -46,7 +46,13 @@ impl Actions {
 
     /// Handles a click that chooses the second event to compare: a Shift+click, or any click while a comparison is
     /// open. Returns whether it has handled the click.
-    pub fn ask_order_at(&self, layout: &Layout, pane: &NodeRef, click: &Click, event: &MouseEvent) -> bool {
+    pub(crate) fn ask_order_at(
+        &self,
+        layout: &Layout,
+        pane: &NodeRef,
+        click: &Click,
+        event: &MouseEvent,
+    ) -> bool {
         let open = self.view_state.get().pair().map(|(first, _)| first);
         let first = open.or(self.selected_event().filter(|_| event.shift_key()));
         let Some(first) = first.filter(|_| self.can_ask_order()) else { return false };

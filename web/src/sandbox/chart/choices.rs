@@ -19,7 +19,7 @@ const PLOTS: [(&str, &str, &str); 6] = [
 
 /// Expands a chart's short name to its definition. An unknown name is taken as a gauge, and a definition is returned
 /// unchanged.
-pub fn written_out(chart: &Value) -> Value {
+pub(crate) fn written_out(chart: &Value) -> Value {
     let Some(name) = chart.as_str() else { return chart.clone() };
     match PLOTS.iter().find(|plot| plot.0 == name) {
         Some((_, _, plot)) => json!({ "plot": serde_json::from_str::<Value>(plot).unwrap_or_default() }),
@@ -28,7 +28,7 @@ pub fn written_out(chart: &Value) -> Value {
 }
 
 /// Returns (short name, label) for the standard plots, followed by the nodes' gauges.
-pub fn plots(session: &dyn Session) -> Vec<(String, String)> {
+pub(crate) fn plots(session: &dyn Session) -> Vec<(String, String)> {
     let mut all: Vec<(String, String)> =
         PLOTS.iter().map(|plot| (plot.0.to_owned(), plot.1.to_owned())).collect();
     let trace = session.trace();
@@ -69,7 +69,7 @@ impl SweepParameter {
     }
 }
 
-pub fn knobs(scenario: &Scenario) -> Vec<SweepParameter> {
+pub(crate) fn knobs(scenario: &Scenario) -> Vec<SweepParameter> {
     let mut all = Vec::new();
     let mut add = |key: &str, label: &str, value, is_time| {
         all.push(SweepParameter { key: key.to_owned(), label: label.replace('_', " "), value, is_time });

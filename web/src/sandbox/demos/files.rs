@@ -49,7 +49,7 @@ async fn download(path: &str) -> Result<Vec<Demo>, String> {
 }
 
 /// Opens the demo that shows what goes wrong without a rule.
-pub fn open_rule(actions: &Actions, protocol: String, variant: String) {
+pub(crate) fn open_rule(actions: &Actions, protocol: String, variant: String) {
     let actions = actions.clone();
     let request = actions.scenes.get().request;
     spawn_local(async move {

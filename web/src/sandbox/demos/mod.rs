@@ -16,7 +16,7 @@ use crate::base::parts::button::Button;
 use crate::state::actions::{Actions, Pop};
 
 /// False where the page cannot fetch the files, or an author has chosen the run.
-pub fn are_offered(actions: &Actions, scenario: &Scenario) -> bool {
+pub(crate) fn are_offered(actions: &Actions, scenario: &Scenario) -> bool {
     let has_site = !dom::is_saved_file() && at_hand().is_none();
     let is_chosen = actions.config.is_hosted || actions.config.arranges_views || scenario.puzzle.is_some();
     has_site && !is_chosen && scenario.features().has_protocol
@@ -33,6 +33,6 @@ pub fn menu() -> Html {
 }
 
 /// The list beside an empty board. It belongs in the `.main` element of a page with the class `listing`.
-pub fn beside_board() -> Html {
+pub(crate) fn beside_board() -> Html {
     html! { <aside class="demos-place" aria-label="Demos"><List is_whole=false /></aside> }
 }

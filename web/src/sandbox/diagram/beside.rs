@@ -53,7 +53,7 @@ pub struct BesideProps {
 
 lazy::chunk! {
     /// The second diagram. Its playhead is synchronised with the main one in both directions.
-    pub static BESIDE: beside(BesideProps) = |props| html! { <Beside ..props.clone() /> };
+    pub(crate) static BESIDE: beside(BesideProps) = |props| html! { <Beside ..props.clone() /> };
 }
 
 #[component]

@@ -38,7 +38,7 @@ pub fn aimed(actions: &Actions, layout: &Layout, node: &NodeRef, event: &MouseEv
         .is_some_and(|lane| actions.requests.send(Request::Aim(lane)))
 }
 
-pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
+pub(crate) fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     if let Some(onpoint) = &*actions.onpoint.get() {
         return onpoint.emit(click);
     }
@@ -104,7 +104,7 @@ pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &M
 }
 
 /// Interprets a click on a mark, regardless of the pointer's position.
-pub fn click_on(trace: &Trace, target: Target) -> Option<Click> {
+pub(crate) fn click_on(trace: &Trace, target: Target) -> Option<Click> {
     let event_of = |node, index| Click::Pick(Some(Pick::Event(EventId { node, index })));
     Some(match target {
         Target::Event(id) => Click::Pick(Some(Pick::Event(id))),

@@ -46,7 +46,7 @@ pub struct Columns {
 /// Tracks the episode that the reader has slid back to or asked about. Sliding is undone when the playhead moves or the
 /// run changes.
 #[hook]
-pub fn use_columns(
+pub(crate) fn use_columns(
     doc: &OpenDocument,
     picture: Picture,
     view_state: &ViewState,
@@ -151,7 +151,7 @@ impl Columns {
 
     /// Returns a wheel handler that slides the board to earlier or later episodes. It slides back only once the pane
     /// has scrolled to its start.
-    pub fn onwheel(&self, plan: Option<Plan>, node: &NodeRef) -> Option<Callback<WheelEvent>> {
+    pub(crate) fn onwheel(&self, plan: Option<Plan>, node: &NodeRef) -> Option<Callback<WheelEvent>> {
         let Plan(layout) = plan.filter(|_| self.telling.is_some())?;
         let columns = self.clone();
         let node = node.clone();
@@ -171,14 +171,14 @@ impl Columns {
     }
 }
 
-pub fn is_on_folded_count(event: &MouseEvent) -> bool {
+pub(crate) fn is_on_folded_count(event: &MouseEvent) -> bool {
     event.target_dyn_into::<Element>().is_some_and(|mark| mark.matches(".folded-count") == Ok(true))
 }
 
 /// Switches from the story to all messages while the reader inspects a mark that the story omits, a consistency verdict
 /// or an edit's light cone. If the story drops a mark only after it was selected, the story stays.
 #[hook]
-pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
+pub(crate) fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
     let store = use_actions().view_state;
     let run = props.doc.run.clone();
     // Count a clicked or latest event as visible even if the story draws no mark for it, because a band or a bar may
@@ -198,7 +198,7 @@ pub fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
 
 /// Animates the change when columns narrow or slide, or lanes change places.
 #[hook]
-pub fn use_column_motion(node: &NodeRef, plan: Option<Plan>, doc: &OpenDocument) {
+pub(crate) fn use_column_motion(node: &NodeRef, plan: Option<Plan>, doc: &OpenDocument) {
     let before = use_mut_ref(|| None::<Plan>);
     let node = node.clone();
     let nodes = doc.run.nodes();

@@ -131,7 +131,7 @@ impl DragContext {
 }
 
 #[hook]
-pub fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
+pub(crate) fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
     let pull = use_state_eq(|| None::<Pull>);
     let moved = use_memo((), |()| Rc::new(Cell::new(false)));
     let moved = (*moved).clone();

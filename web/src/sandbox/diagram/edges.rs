@@ -9,7 +9,7 @@ pub fn find(scenario: &Scenario, id: EntryId) -> Option<&Entry> {
 }
 
 /// Moves an entry's start to `at`, but no later than its end.
-pub fn with_start(entry: &Entry, at: Ns) -> Entry {
+pub(crate) fn with_start(entry: &Entry, at: Ns) -> Entry {
     let latest = match entry.action {
         Action::Partition { until: Some(until), .. }
         | Action::Cut { until: Some(until), .. }
@@ -20,7 +20,7 @@ pub fn with_start(entry: &Entry, at: Ns) -> Entry {
 }
 
 /// Moves an entry's end to `at`, but no earlier than its start. An entry without a duration moves as a whole.
-pub fn with_end(entry: &Entry, at: Ns) -> Entry {
+pub(crate) fn with_end(entry: &Entry, at: Ns) -> Entry {
     match entry.action {
         Action::Partition { .. } | Action::Cut { .. } | Action::Load { .. } => {
             let mut changed = entry.clone();

@@ -21,7 +21,7 @@ const OVERVIEW_THRESHOLDS: (f64, usize) = (2.0, 1_000);
 const MAX_DETAILED_EVENTS: usize = 20_000;
 
 /// Returns the zoom below which the overview is used, relative to the natural zoom. 0 for a short run.
-pub fn nearest_far(natural: f64, run: &Run) -> f64 {
+pub(crate) fn nearest_far(natural: f64, run: &Run) -> f64 {
     let session = run.session();
     let (count, seconds) = (session.trace().order().len(), session.trace().reached().as_secs_f64());
     if count < OVERVIEW_THRESHOLDS.1 {
@@ -93,7 +93,7 @@ pub fn use_fit(
 /// Zooms to show the time span in `view_state.opens`. Only the true time scale needs this: the others keep marks apart at any
 /// zoom.
 #[hook]
-pub fn use_shown(
+pub(crate) fn use_shown(
     view_state: &ViewState,
     plan: Option<&Plan>,
     node: &NodeRef,

@@ -8,7 +8,7 @@ use crate::sandbox::diagram::pane::{Pane, PaneProps};
 
 lazy::chunk! {
     /// Takes the same props as the ordinary `Pane`, with the whole run.
-    pub static FOG: fog(PaneProps) = |props| html! { <FogPane ..props.clone() /> };
+    pub(crate) static FOG: fog(PaneProps) = |props| html! { <FogPane ..props.clone() /> };
 }
 
 #[component]

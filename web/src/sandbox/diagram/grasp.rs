@@ -284,7 +284,7 @@ fn ordered_px(a: f64, b: f64) -> (f64, f64) {
 
 /// Returns the time at a position, rounded to the largest power of ten that fits in one px, so that dragged times are
 /// readable in the script.
-pub fn snapped(layout: &Layout, along: f64) -> Ns {
+pub(crate) fn snapped(layout: &Layout, along: f64) -> Ns {
     let along = along.max(0.0);
     let at = layout.time_at(along);
     let wide = layout.time_at(along + 1.0).since(at).0;

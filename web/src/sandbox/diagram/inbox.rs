@@ -61,12 +61,12 @@ lazy::chunk! {
 }
 
 /// The px that the two rows of buttons take if time runs down.
-pub fn rows_px(text_px: f64) -> f64 {
+pub(crate) fn rows_px(text_px: f64) -> f64 {
     2.0 * (target_px() + text_px)
 }
 
 /// Removes the arrows of held messages, since their buttons stand for them.
-pub fn hide_held(session: &dyn Session, layers: &mut [Layer]) {
+pub(crate) fn hide_held(session: &dyn Session, layers: &mut [Layer]) {
     let is_held = |shape: &Shape| match shape.target {
         Some(Target::Message(id)) => session.trace().message(id).is_some_and(|message| message.is_held()),
         _ => shape.has_any(&[Class::HeldGround, Class::HeldBars, Class::Ghost]),

@@ -18,7 +18,7 @@ const LANE_PX: f64 = 58.0;
 /// Applies the live view's defaults. A story always gets them. Other pictures do not if an author has arranged the
 /// view, it has a focus or is zoomed to fit, two runs are compared, or the run is recorded or has too many nodes.
 #[hook]
-pub fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View {
+pub(crate) fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) -> View {
     let has_inboxes = use_context::<HasInboxes>() == Some(HasInboxes(true));
     let config = use_actions().config;
     let doc = &props.doc;

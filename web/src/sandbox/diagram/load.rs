@@ -12,7 +12,7 @@ use crate::sandbox::parts::pop::Sheet;
 use crate::state::words;
 
 #[component]
-pub fn LoadMenu(props: &RunProps) -> Html {
+pub(crate) fn LoadMenu(props: &RunProps) -> Html {
     let RunProps { actions, doc, .. } = props;
     let times = use_state_eq(|| "3".to_owned());
     let long = use_state_eq(|| if doc.scenario.until < Ns::s(10) { "1s" } else { "10s" }.to_owned());

@@ -46,7 +46,7 @@ pub struct LaneMenuProps {
 
 /// A node's menu. Its actions apply at the time shown in its title.
 #[component]
-pub fn LaneMenu(props: &LaneMenuProps) -> Html {
+pub(crate) fn LaneMenu(props: &LaneMenuProps) -> Html {
     let actions = use_actions();
     let node = props.node;
     let name = words::name(&props.scenario, node);
@@ -180,7 +180,7 @@ pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action
 }
 
 /// The menu on a fault's mark.
-pub fn fault_menu(RunProps { actions, doc, .. }: &RunProps, id: EntryId, at: (f64, f64)) -> Html {
+pub(crate) fn fault_menu(RunProps { actions, doc, .. }: &RunProps, id: EntryId, at: (f64, f64)) -> Html {
     let Some(entry) = doc.scenario.script.iter().find(|entry| entry.id == id) else {
         return html! { <span /> };
     };
@@ -248,7 +248,7 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
     }
 }
 
-pub fn clock_form(
+pub(crate) fn clock_form(
     actions: &Actions,
     node: NodeId,
     (run, now): (&Run, Ns),

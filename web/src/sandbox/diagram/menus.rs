@@ -37,7 +37,7 @@ pub enum Menu {
 }
 
 lazy::chunk! {
-    pub static MENUS: menus(Menu) = |menu| match menu {
+    pub(crate) static MENUS: menus(Menu) = |menu| match menu {
         Menu::Lane(props) => html! { <LaneMenu ..props.clone() /> },
         Menu::Span(props) => html! { <SpanMenu ..props.clone() /> },
         Menu::Message(props) => html! { <MessageMenu ..props.clone() /> },

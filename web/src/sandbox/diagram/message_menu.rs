@@ -30,7 +30,7 @@ pub struct MessageMenuProps {
 
 /// A message's menu. Actions apply at the playhead if the message is in flight, and otherwise just after it was sent.
 #[component]
-pub fn MessageMenu(props: &MessageMenuProps) -> Html {
+pub(crate) fn MessageMenu(props: &MessageMenuProps) -> Html {
     let actions = use_actions();
     let (id, doc) = (props.id, &props.doc);
     let session = doc.run.session();

@@ -33,14 +33,14 @@ pub struct MinimapProps {
     pub dark: bool,
 }
 
-pub fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64), is_single_log: bool) -> bool {
+pub(crate) fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64), is_single_log: bool) -> bool {
     let least = if is_single_log { LOG_EVENTS } else { MINIMAP_THRESHOLDS.1 };
     let along = if plan.0.view().flow == Flow::LeftToRight { width } else { height };
     plan.0.length() > along * MINIMAP_THRESHOLDS.0 && run.session().trace().order().len() >= least
 }
 
 lazy::chunk! {
-    pub static MINIMAP: minimap(MinimapProps) = |props| html! { <Minimap ..props.clone() /> };
+    pub(crate) static MINIMAP: minimap(MinimapProps) = |props| html! { <Minimap ..props.clone() /> };
 }
 
 #[component]

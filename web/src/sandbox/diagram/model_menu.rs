@@ -155,7 +155,11 @@ fn Lies(props: &LiesProps) -> Html {
 }
 
 /// Renders an input for each numeric field of a message, to alter it in flight.
-pub fn rewrite_rows(session: &dyn Session, id: MsgId, act: impl Fn(Action) + Clone + 'static) -> Vec<Html> {
+pub(crate) fn rewrite_rows(
+    session: &dyn Session,
+    id: MsgId,
+    act: impl Fn(Action) + Clone + 'static,
+) -> Vec<Html> {
     let field = |(name, value): (&'static str, i64)| {
         let act = act.clone();
         number_field(format!("alter {name}"), value, move |value| {

@@ -59,7 +59,7 @@ type Slot = Rc<RefCell<Option<Motion>>>;
 
 /// The calling component must render at each change of the document, and contain the picture.
 #[hook]
-pub fn use_travellers(actions: &Actions) {
+pub(crate) fn use_travellers(actions: &Actions) {
     let slot: Slot = use_mut_ref(|| None);
     use_memo(actions.clone(), |actions| track_steps(actions, slot.clone()));
 

@@ -16,7 +16,7 @@ use crate::state::pick::Pick;
 /// Opens the other branch in its own store, and writes edits back to the branch. Ends the comparison if the branch
 /// cannot be opened, as happens to a long log after a reload.
 #[hook]
-pub fn use_other(branch: &Branch, doc: &Handle<OpenDocument>) -> Handle<OpenDocument> {
+pub(crate) fn use_other(branch: &Branch, doc: &Handle<OpenDocument>) -> Handle<OpenDocument> {
     let actions = use_actions();
     let other = use_own_store(|| opened(branch, doc).unwrap_or_else(|_| (**doc).clone()));
     use_computing(&other);
@@ -59,7 +59,7 @@ impl PartialEq for Compared {
 /// Synchronises two playheads in both directions. Simulated runs share a time axis; for logs, `compared` maps between
 /// positions. Returns a callback that sets both playheads.
 #[hook]
-pub fn use_together(
+pub(crate) fn use_together(
     doc: &Handle<OpenDocument>,
     other: &Handle<OpenDocument>,
     compared: Option<Compared>,
@@ -131,7 +131,7 @@ pub struct Elsewhere {
 
 /// Returns the other branch's selection, which is cleared when a mark is selected in the active branch.
 #[hook]
-pub fn use_theirs(
+pub(crate) fn use_theirs(
     pick: Option<Pick>,
     name: &str,
     actions: &Actions,

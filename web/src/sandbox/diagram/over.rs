@@ -56,7 +56,7 @@ pub struct OverProps {
 }
 
 lazy::chunk! {
-    pub static OVER: over(OverProps) = |props| html! { <Over ..props.clone() /> };
+    pub(crate) static OVER: over(OverProps) = |props| html! { <Over ..props.clone() /> };
 }
 
 #[derive(Clone)]

@@ -28,7 +28,7 @@ pub struct OverviewProps {
 }
 
 lazy::chunk! {
-    pub static OVERVIEW: overview(OverviewProps) = |props| html! { <FromAfar ..props.clone() /> };
+    pub(crate) static OVERVIEW: overview(OverviewProps) = |props| html! { <FromAfar ..props.clone() /> };
 }
 
 #[component]

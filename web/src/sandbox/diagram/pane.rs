@@ -47,7 +47,7 @@ use crate::state::shown::{Plan, Shown};
 use crate::state::view_state::{ViewAction, ViewKind, ViewState};
 
 /// The diagram's keyboard instructions, for screen readers.
-pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
+pub(crate) const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
 /// The lane spacing when space is tight, in text heights.
 const TIGHT_LANE_GAP: f64 = 2.8;
 /// The lane spacing when comparing two logs, in text heights.

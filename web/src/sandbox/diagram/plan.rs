@@ -14,7 +14,7 @@ use crate::state::shown::Plan;
 /// Returns the factor that stretches a short run to fill the window, making room for labels. Edits do not recompute it,
 /// because they must not shift past events.
 #[hook]
-pub fn use_stretch(doc: &OpenDocument, view: &View, size: Option<(f64, f64)>, natural: f64) -> f64 {
+pub(crate) fn use_stretch(doc: &OpenDocument, view: &View, size: Option<(f64, f64)>, natural: f64) -> f64 {
     // A run with more events never fits in a window.
     const SHORT: usize = 1_000;
     let run = doc.run.clone();
@@ -38,7 +38,7 @@ pub fn space((width, height): (f64, f64), flow: Flow, px_per_s: f64) -> Space {
 
 /// Lays out the run. Returns `None` until the available space is known.
 #[hook]
-pub fn use_plan(run: &Run, view: View, ink: Ink, space: Option<Space>) -> Option<Plan> {
+pub(crate) fn use_plan(run: &Run, view: View, ink: Ink, space: Option<Space>) -> Option<Plan> {
     let before = use_mut_ref(|| None::<(Run, Plan)>);
     let plan = use_memo((run.clone(), view, ink, space), |(run, view, ink, space)| {
         let mut before = before.borrow_mut();
@@ -62,7 +62,7 @@ pub fn use_plan(run: &Run, view: View, ink: Ink, space: Option<Space>) -> Option
 /// Lays out the view's focus as a board. The layout is computed once, and then revealed up to the playhead. `None` if a
 /// board cannot show the focus.
 #[hook]
-pub fn use_board_plan(
+pub(crate) fn use_board_plan(
     doc: &OpenDocument,
     view: View,
     space: Option<Space>,
@@ -87,7 +87,7 @@ pub fn use_board_plan(
 /// pane `is_steady`, a step back starts afresh instead, so that a step always looks the same. A layout made for *Why?*
 /// or *Which came first?* is not remembered, so the earlier board returns when the answer closes.
 #[hook]
-pub fn use_story_plan(
+pub(crate) fn use_story_plan(
     doc: &OpenDocument,
     view: View,
     wanted: Option<(Telling, Space)>,

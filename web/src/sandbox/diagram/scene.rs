@@ -49,7 +49,7 @@ impl Staged {
 /// Returns the scene of the lesson's current beat, or else of the document. The scene's focus applies while the
 /// playhead is within the focus's time span. That span is extended to include the moment at which the scene opened.
 #[hook]
-pub fn use_scene(doc: &OpenDocument, view_state: &ViewState) -> Staged {
+pub(crate) fn use_scene(doc: &OpenDocument, view_state: &ViewState) -> Staged {
     let (focus, state) = match doc.scene() {
         Some(scene) => (Some(scene.focus.clone()), scene.state.clone()),
         None => (view_state.focus_for(doc), view_state.view.state.clone()),
@@ -76,7 +76,7 @@ pub fn use_scene(doc: &OpenDocument, view_state: &ViewState) -> Staged {
 
 /// Applies a zoom factor. A focused view always fills its space, so zooming enlarges the space instead of the time
 /// scale.
-pub fn zoomed(view: &View, space: Space, zoom: f64) -> Space {
+pub(crate) fn zoomed(view: &View, space: Space, zoom: f64) -> Space {
     match view.focus {
         Some(_) => Space { along_px: space.along_px * zoom, ..space },
         None => Space { px_per_s: space.px_per_s * zoom, ..space },
@@ -85,7 +85,7 @@ pub fn zoomed(view: &View, space: Space, zoom: f64) -> Space {
 
 /// Animates the transition from the previous scene of the same run. Must be called after `use_scroll`.
 #[hook]
-pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
+pub(crate) fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
     let before = use_mut_ref(|| None::<(Plan, f64, u64)>);
     let node = node.clone();
     use_layout_effect(plan, move |plan| {

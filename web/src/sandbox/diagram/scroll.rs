@@ -95,7 +95,7 @@ pub struct Viewport {
 
 /// Handles scrolling and zooming.
 #[hook]
-pub fn use_scroll(
+pub(crate) fn use_scroll(
     node: &NodeRef,
     plan: Option<Plan>,
     flow: Flow,
@@ -178,7 +178,7 @@ pub fn use_scroll(
 
 /// Scrolls a story when a panel shrinks the pane, so that the playhead stays in sight.
 #[hook]
-pub fn use_slide_aside(node: &NodeRef, story: Option<Plan>, playing: Playing) {
+pub(crate) fn use_slide_aside(node: &NodeRef, story: Option<Plan>, playing: Playing) {
     let size = use_size(node);
     let node = node.clone();
     use_layout_effect(size, move |_| {
@@ -322,7 +322,7 @@ fn waiting_room(plan: &Plan, room: f64) -> f64 {
 }
 
 /// Shortens a story's space, to leave room for waiting messages.
-pub fn before_inboxes(space: Space, view: &View) -> Space {
+pub(crate) fn before_inboxes(space: Space, view: &View) -> Space {
     Space { along_px: space.along_px - waiting_px(view).min(space.along_px * 0.4), ..space }
 }
 
@@ -419,7 +419,7 @@ pub fn offset(element: &Element, flow: Flow) -> f64 {
     f64::from(if flow == Flow::LeftToRight { element.scroll_left() } else { element.scroll_top() })
 }
 
-pub fn scroll_to(element: &Element, flow: Flow, to: f64) {
+pub(crate) fn scroll_to(element: &Element, flow: Flow, to: f64) {
     let to = to.max(0.0).round() as i32;
     if flow == Flow::LeftToRight {
         element.set_scroll_left(to);
@@ -434,7 +434,7 @@ pub fn room(element: &Element, flow: Flow, gutter: f64) -> f64 {
         - gutter
 }
 
-pub fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
+pub(crate) fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
     let from = offset(element, layout.view().flow);
     let to = from + room(element, layout.view().flow, layout.pinned());
     (layout.time_at(from), layout.time_at(to.min(layout.length())))

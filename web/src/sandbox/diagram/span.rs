@@ -24,7 +24,7 @@ pub struct SpanMenuProps {
 }
 
 #[component]
-pub fn SpanMenu(props: &SpanMenuProps) -> Html {
+pub(crate) fn SpanMenu(props: &SpanMenuProps) -> Html {
     let actions = use_actions();
     // A move begins at the playhead, so only its length counts.
     let has_times = Editing::of(&props.scenario).has_times;

@@ -26,7 +26,7 @@ pub struct Toolbar {
     pub overview: bool,
 }
 
-pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
+pub(crate) fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
     let scale = match shown.scale {
         TimeScale::True => "true",
         TimeScale::Warped => "warped",

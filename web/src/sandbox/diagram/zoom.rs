@@ -42,7 +42,7 @@ struct Zoom {
 }
 
 #[hook]
-pub fn use_zoom(
+pub(crate) fn use_zoom(
     node: &NodeRef,
     flow: Flow,
     plan: Rc<RefCell<Option<Plan>>>,

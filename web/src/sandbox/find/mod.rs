@@ -59,7 +59,7 @@ impl Find {
 }
 
 lazy::chunk! {
-    pub static FIND: find(Find) = |find| {
+    pub(crate) static FIND: find(Find) = |find| {
         style::adopt_file("find.css");
         style::adopt(lightcone_diagram::lit::CSS);
         match find {
@@ -85,6 +85,6 @@ pub fn light(actions: &Actions, run: &Run, request: EventId) {
     }
 }
 
-pub fn has_path(session: &dyn Session, event: EventId) -> bool {
+pub(crate) fn has_path(session: &dyn Session, event: EventId) -> bool {
     lightcone_diagram::critical::critical_path(session, event).is_some()
 }

@@ -23,7 +23,7 @@ pub struct PadProps {
 }
 
 #[component]
-pub fn Pad(props: &PadProps) -> Html {
+pub(crate) fn Pad(props: &PadProps) -> Html {
     let actions = use_actions();
     let earlier = use_mut_ref(Vec::<AttrValue>::new);
     let motif = motif_in(&props.query);

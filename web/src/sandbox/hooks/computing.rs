@@ -9,7 +9,7 @@ use crate::base::hooks::store::Handle;
 use crate::state::doc::{DocumentAction, OpenDocument};
 
 #[hook]
-pub fn use_computing(doc: &Handle<OpenDocument>) {
+pub(crate) fn use_computing(doc: &Handle<OpenDocument>) {
     let dispatcher = doc.store();
     // Prefetch the code that lets edits resume a long run. Without it, they recompute the run from the start.
     use_effect_with(doc.under_way().is_some(), |&is_long| {

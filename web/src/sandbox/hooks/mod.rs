@@ -2,6 +2,6 @@
 
 pub mod computing;
 pub mod keys;
-pub mod pausing;
-pub mod playback;
-pub mod throttle;
+pub(crate) mod pausing;
+pub(crate) mod playback;
+pub(crate) mod throttle;

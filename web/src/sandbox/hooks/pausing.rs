@@ -7,7 +7,7 @@ use crate::state::doc::DocumentAction;
 
 /// Pauses playback when a menu for editing the run opens.
 #[hook]
-pub fn use_pausing(actions: &Actions) {
+pub(crate) fn use_pausing(actions: &Actions) {
     // Subscribe directly instead of using an effect: while playback renders slowly, Yew keeps deferring effects, and
     // the pause would come too late.
     use_memo(actions.clone(), |actions| {

@@ -15,7 +15,7 @@ const DELAY_MS: u32 = 200;
 /// Like `use_store`, but renders at most once in `DELAY_MS` while the run plays or its playhead is dragged. Steps, edits
 /// and the end of the movement render at once.
 #[hook]
-pub fn use_throttled(store: &Store<OpenDocument>) -> Handle<OpenDocument> {
+pub(crate) fn use_throttled(store: &Store<OpenDocument>) -> Handle<OpenDocument> {
     let update = use_force_update();
     let key = |doc: &OpenDocument| {
         (doc.run.clone(), doc.playback.playing, doc.playback.is_dragged, doc.announcement.count)

@@ -40,7 +40,7 @@ impl Drop for Job {
 }
 
 /// Yields to the browser if `YIELD_INTERVAL_MS` ms have passed since `since`, and then resets `since`.
-pub async fn breathe(since: &Cell<f64>) {
+pub(crate) async fn breathe(since: &Cell<f64>) {
     if dom::ms() - since.get() > YIELD_INTERVAL_MS {
         TimeoutFuture::new(0).await;
         since.set(dom::ms());

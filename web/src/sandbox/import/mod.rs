@@ -46,7 +46,7 @@ pub struct ImportProps {
 }
 
 lazy::chunk! {
-    pub static IMPORT: import(ImportProps) = |props| html! { <Import ..props.clone() /> };
+    pub(crate) static IMPORT: import(ImportProps) = |props| html! { <Import ..props.clone() /> };
 }
 
 /// Detects the files' format and opens them. On failure, shows an error and leaves the page unchanged.

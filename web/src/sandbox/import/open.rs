@@ -38,7 +38,7 @@ pub fn name_of(execution: &Recorded, index: usize) -> String {
 /// Returns whether an execution is being opened, and the callback that opens one. `name` is the file's name. Unmounting
 /// cancels the work.
 #[hook]
-pub fn use_open(name: &str, goes: ImportTarget) -> (bool, Callback<Wanted>) {
+pub(crate) fn use_open(name: &str, goes: ImportTarget) -> (bool, Callback<Wanted>) {
     let actions = use_actions();
     let request = use_state(|| None::<Wanted>);
     let is_opening = request.is_some();

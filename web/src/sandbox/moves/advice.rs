@@ -36,7 +36,7 @@ struct Offers {
 }
 
 #[component]
-pub fn Advice(props: &AdviceProps) -> Html {
+pub(crate) fn Advice(props: &AdviceProps) -> Html {
     let line = use_caret_line(&props.field).unwrap_or_else(|| props.text.split('\n').count());
     let offered = use_state_eq(Offers::default);
     use_effect_with((props.text.clone(), line, props.base.clone()), {

@@ -54,7 +54,7 @@ struct Draft {
 }
 
 #[component]
-pub fn Editor() -> Html {
+pub(crate) fn Editor() -> Html {
     let actions = use_actions();
     let doc = use_store(&actions.doc);
     let field = use_node_ref();

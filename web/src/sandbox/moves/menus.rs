@@ -36,7 +36,7 @@ fn timers(session: &dyn Session, node: NodeId, now: Key) -> Vec<(TimerId, String
 }
 
 /// The buttons of a node's menu. They act at `when`, or else at the playhead.
-pub fn timer_buttons(
+pub(crate) fn timer_buttons(
     actions: &Actions,
     session: &dyn Session,
     node: NodeId,
@@ -93,7 +93,7 @@ pub fn time_out(run: &RunProps) -> Html {
     }
 }
 
-pub fn crash_with_messages(run: &RunProps, node: NodeId) -> Html {
+pub(crate) fn crash_with_messages(run: &RunProps, node: NodeId) -> Html {
     let title = format!("{} crashes. And its messages under way?", words::name(&run.doc.scenario, node));
     let arrive = run.actions.moving(Gesture::Act(Action::Crash { node }));
     html! {
@@ -151,7 +151,7 @@ fn arrive_or_lose(doc: &OpenDocument, arrive: Callback<MouseEvent>, lose: Callba
     }
 }
 
-pub fn fate_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
+pub(crate) fn fate_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
     let is_allowed = |fate| match fate {
         Fate::Late => doc.allows(Fault::Delay),
         Fate::Lost => doc.allows(Fault::Loss),
@@ -176,7 +176,7 @@ pub fn fate_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Html {
 }
 
 /// The buttons that make a whole broadcast late or lost. `None` unless the message is part of one.
-pub fn broadcast_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Option<Html> {
+pub(crate) fn broadcast_buttons(actions: &Actions, doc: &OpenDocument, id: MsgId) -> Option<Html> {
     let session = doc.run.session();
     let kind = |id| session.message(id).map(|it| it.kind);
     let sent = session.trace().sends(session.trace().sender(id)?).map(|seq| MsgId::new(id.node, seq));

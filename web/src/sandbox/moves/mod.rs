@@ -2,7 +2,7 @@
 
 mod advice;
 mod editor;
-pub mod menus;
+pub(crate) mod menus;
 
 use yew::prelude::*;
 

@@ -16,7 +16,7 @@ pub fn begin(actions: &Actions) -> Html {
     begin.worded().hint("B").class("quiet").html()
 }
 
-pub fn second_log(actions: &Actions) -> Html {
+pub(crate) fn second_log(actions: &Actions) -> Html {
     let actions = actions.clone();
     let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, ImportTarget::Beside));
     html! { <FileField label="Compare with a log…" {onfiles} /> }

@@ -32,7 +32,7 @@ pub struct LookProps {
 }
 
 lazy::chunk! {
-    pub static LOOK: look(LookProps) = |props| selection_details(&props.actions, &props.doc, props.pick);
+    pub(crate) static LOOK: look(LookProps) = |props| selection_details(&props.actions, &props.doc, props.pick);
 }
 
 fn selection_details(actions: &Actions, doc: &OpenDocument, pick: Pick) -> Html {
@@ -140,7 +140,7 @@ fn span(actions: &Actions, run: &Run, id: EventId) -> Html {
     }
 }
 
-pub fn going(actions: &Actions, now: Key) -> Callback<MouseEvent> {
+pub(crate) fn going(actions: &Actions, now: Key) -> Callback<MouseEvent> {
     let actions = actions.clone();
     Callback::from(move |_| actions.go(now))
 }

@@ -13,8 +13,8 @@ use crate::base::hooks::reveal::reveal;
 pub const CSS: &str = "explore.css";
 
 /// The duration of one slice of a search, which bounds input latency.
-pub const SLICE_MS: f64 = 16.0;
-pub const PROGRESS_INTERVAL_MS: f64 = 150.0;
+pub(crate) const SLICE_MS: f64 = 16.0;
+pub(crate) const PROGRESS_INTERVAL_MS: f64 = 150.0;
 /// A result is scrolled into view only if it starts within this many px below the window.
 const MAX_SCROLL_DISTANCE_PX: f64 = 160.0;
 
@@ -63,14 +63,14 @@ impl JobToken {
         self.job.borrow().number == self.number
     }
 
-    pub fn is_cancelled(&self) -> bool {
+    pub(crate) fn is_cancelled(&self) -> bool {
         self.job.borrow().is_cancelled
     }
 }
 
 /// A panel's job. Closing the panel stops it.
 #[hook]
-pub fn use_job() -> Rc<RefCell<Job>> {
+pub(crate) fn use_job() -> Rc<RefCell<Job>> {
     let job = use_mut_ref(Job::default);
     use_effect_with((), {
         let job = job.clone();
@@ -87,7 +87,7 @@ pub fn facts(facts: &[(&'static str, String)]) -> Html {
 }
 
 /// Scrolls a result into view, unless the reader has scrolled away.
-pub fn bring_into_sight(answer: &Element) {
+pub(crate) fn bring_into_sight(answer: &Element) {
     let height = window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default();
     let top = answer.get_bounding_client_rect().top();
     if (0.0..height + MAX_SCROLL_DISTANCE_PX).contains(&top) {

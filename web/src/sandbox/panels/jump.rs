@@ -27,7 +27,7 @@ pub struct JumpProps {
 }
 
 lazy::chunk! {
-    pub static JUMP: jump(JumpProps) = |props| html! { <Jump ..props.clone() /> };
+    pub(crate) static JUMP: jump(JumpProps) = |props| html! { <Jump ..props.clone() /> };
 }
 
 #[component]

@@ -18,6 +18,6 @@ mod promises;
 pub mod roles;
 pub mod script;
 pub mod setup;
-pub mod side;
+pub(crate) mod side;
 pub mod start;
 pub mod write;

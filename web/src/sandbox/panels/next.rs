@@ -229,7 +229,7 @@ impl ActsProps {
 
 const DELAYS: [Ns; 4] = [Ns::ms(20), Ns::ms(100), Ns::ms(500), Ns::s(2)];
 
-pub fn more_message(actions: &Actions, id: MsgId, held: bool) -> Html {
+pub(crate) fn more_message(actions: &Actions, id: MsgId, held: bool) -> Html {
     more_message_at(actions, id, held, None)
 }
 

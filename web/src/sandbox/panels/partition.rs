@@ -35,7 +35,7 @@ pub struct PartitionProps {
 }
 
 lazy::chunk! {
-    pub static PARTITION: partition(PartitionProps) = |props| html! { <Partition ..props.clone() /> };
+    pub(crate) static PARTITION: partition(PartitionProps) = |props| html! { <Partition ..props.clone() /> };
 }
 
 #[component]

@@ -3,5 +3,5 @@
 pub mod fold;
 pub mod kept_list;
 pub mod lines;
-pub mod pop;
-pub mod unfold;
+pub(crate) mod pop;
+pub(crate) mod unfold;

@@ -38,7 +38,7 @@ async fn deliver(requests: &Requests, request: Request) {
     }
 }
 
-pub fn explore_here(actions: &Actions) {
+pub(crate) fn explore_here(actions: &Actions) {
     actions.pop.set(None);
     unfold(actions, "explore", Some(Request::ExploreHere));
 }

@@ -20,7 +20,7 @@ pub struct CheckListProps {
 }
 
 #[component]
-pub fn CheckList(CheckListProps { report, open, onopen }: &CheckListProps) -> Html {
+pub(crate) fn CheckList(CheckListProps { report, open, onopen }: &CheckListProps) -> Html {
     let unfolded = use_state_eq(|| None::<usize>);
     let unfolded_item = use_reveal(*unfolded, |_, unfolded| unfolded.is_some());
 

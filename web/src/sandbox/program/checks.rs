@@ -80,7 +80,7 @@ pub struct Checker {
 
 /// A change of the program stops the test that is under way.
 #[hook]
-pub fn use_checker(actions: &Actions, doc: &OpenDocument, problem: Option<Rc<Problem>>) -> Checker {
+pub(crate) fn use_checker(actions: &Actions, doc: &OpenDocument, problem: Option<Rc<Problem>>) -> Checker {
     let job = use_job();
     let render = use_force_update();
     let results = use_memo(doc.number, |_| {
@@ -128,7 +128,7 @@ impl Checker {
         }
     }
 
-    pub fn try_harder(&self) {
+    pub(crate) fn try_harder(&self) {
         let passed = self.results.borrow_mut().passed.take();
         if let Some(test) = passed {
             self.spawn(test);
@@ -149,7 +149,7 @@ impl Checker {
     }
 
     /// Opens the run of a case, if it has failed.
-    pub fn open_case(&self, id: CaseId) {
+    pub(crate) fn open_case(&self, id: CaseId) {
         let Some(report) = self.results().report.clone() else { return };
         let case = report.parts.get(id.part).and_then(|part| part.cases.get(id.case));
         if let Some(failed) = case.and_then(|case| case.verdict.failure()) {

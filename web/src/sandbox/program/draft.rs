@@ -124,7 +124,7 @@ fn open(actions: &Actions, kept: &Kept) {
 /// Holds the editor's text, and applies it to the run. While the text has an error, the run keeps the last working
 /// program, and the tab stores the text so that it survives a reload.
 #[hook]
-pub fn use_draft(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -> Draft {
+pub(crate) fn use_draft(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -> Draft {
     let source: Rc<str> = program::source(&doc.scenario).unwrap_or_default().into();
     let has_storage = actions.config.has_storage;
     let state = use_mut_ref(State::default);

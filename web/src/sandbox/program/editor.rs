@@ -35,7 +35,7 @@ pub struct EditorProps {
 }
 
 #[component]
-pub fn Editor(props: &EditorProps) -> Html {
+pub(crate) fn Editor(props: &EditorProps) -> Html {
     let draft = &props.draft;
     let actions = use_actions();
     let doc =

@@ -46,7 +46,7 @@ impl Failure {
         Failure { place: None, sentence, run, cause: cause.filter(|cause| cause.key < cause.symptom), faults }
     }
 
-    pub fn of_check(failed: &Failed) -> Failure {
+    pub(crate) fn of_check(failed: &Failed) -> Failure {
         let failure = Failure::new(failed.sentence.clone(), failed.run.clone(), failed.cause.clone());
         Failure { place: Some(failed.place.clone()), ..failure }
     }
@@ -100,7 +100,9 @@ pub struct FailureReportProps {
 }
 
 #[component]
-pub fn FailureReport(FailureReportProps { failure, is_stale, is_listed }: &FailureReportProps) -> Html {
+pub(crate) fn FailureReport(
+    FailureReportProps { failure, is_stale, is_listed }: &FailureReportProps,
+) -> Html {
     let actions = use_actions();
 
     let button = |label: &'static str, moment: Option<Key>| {

@@ -36,11 +36,11 @@ lazy::chunk! {
 
 /// Whether the editor is shown beside the diagram. It replaces the pseudocode card, so `view_state.rule` shows or hides
 /// both. By default it is hidden in a hosted sandbox, and in a view that lists its panels.
-pub fn has_editor(config: &Config, doc: &OpenDocument, view_state: &ViewState) -> bool {
+pub(crate) fn has_editor(config: &Config, doc: &OpenDocument, view_state: &ViewState) -> bool {
     is_program(&doc.scenario) && view_state.rule.unwrap_or(!config.is_hosted && view_state.panels.is_none())
 }
 
-pub fn workbench(is_shown: bool, is_narrow: bool) -> Html {
+pub(crate) fn workbench(is_shown: bool, is_narrow: bool) -> Html {
     match is_shown {
         true => html! { <Lazy key="program" part={BENCH.with(is_narrow)} /> },
         false => html! { <span key="no program" hidden=true /> },

@@ -37,7 +37,7 @@ pub fn family(problem: Option<&Problem>) -> Key {
 
 /// Stores an exercise, so that the programs stored under its id open in it. For one of the course's own exercises,
 /// removes any stored one with that id instead. Returns `false` if the storage refuses.
-pub fn keep_problem(problem: &Problem) -> bool {
+pub(crate) fn keep_problem(problem: &Problem) -> bool {
     let key = Store::Problems.at(exercise_id(problem));
     if problem.is_of_course() {
         key.remove();
@@ -68,7 +68,7 @@ pub fn problem_named(name: &str) -> Option<Problem> {
     assigned().into_iter().find(|problem| problem.name == name).or_else(|| problem_with_id(name))
 }
 
-pub fn problem_of(kept: &Kept) -> Option<Problem> {
+pub(crate) fn problem_of(kept: &Kept) -> Option<Problem> {
     problem_with_id(&kept.family().name)
 }
 

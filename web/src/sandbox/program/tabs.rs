@@ -58,7 +58,7 @@ fn first_tab(actions: &Actions, doc: &OpenDocument, problem: Option<&Problem>) -
 }
 
 #[hook]
-pub fn use_tabs(
+pub(crate) fn use_tabs(
     actions: &Actions,
     doc: &OpenDocument,
     problem: Option<&Problem>,

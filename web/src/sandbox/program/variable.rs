@@ -50,7 +50,7 @@ pub struct Origin {
 
 /// Carries out [`Request::LastChange`]. Returns the answer for as long as its event is the `explained` one.
 #[hook]
-pub fn use_origin(actions: &Actions, run: &Run, explained: Option<EventId>) -> Option<Origin> {
+pub(crate) fn use_origin(actions: &Actions, run: &Run, explained: Option<EventId>) -> Option<Origin> {
     let latest = use_state(|| None::<Origin>);
     let origin = (*latest).clone().filter(|origin| origin.run.is_of(run) && origin.event == explained);
 

@@ -18,7 +18,7 @@ use crate::state::view_state::ViewAction;
 pub const CSS: &str = "rule.css";
 
 #[component]
-pub fn RuleCard() -> Html {
+pub(crate) fn RuleCard() -> Html {
     style::adopt_file(CSS);
     let actions = use_actions();
     let (doc, event) = (use_store_by(&actions.doc, |doc| doc.run.clone()), use_explained_event(&actions));

@@ -37,7 +37,7 @@ fn picked_event(doc: &OpenDocument, pick: Pick) -> Option<EventId> {
 }
 
 #[hook]
-pub fn use_explained_event(actions: &Actions) -> Option<EventId> {
+pub(crate) fn use_explained_event(actions: &Actions) -> Option<EventId> {
     let doc = use_throttled(&actions.doc);
     let pick = *use_store(&actions.pick);
     let viewer = use_store(&actions.view_state).viewer();

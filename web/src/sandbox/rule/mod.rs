@@ -13,8 +13,8 @@ use yew::prelude::*;
 
 use self::card::RuleCard;
 pub use self::card::{CSS, line};
-pub use self::event::use_explained_event;
-pub use self::sign::RuleSign;
+pub(crate) use self::event::use_explained_event;
+pub(crate) use self::sign::RuleSign;
 use self::strip::RuleStrip;
 use crate::base::lazy::{self, Lazy};
 use crate::state::config::Config;
@@ -31,7 +31,7 @@ lazy::chunk! {
 }
 
 /// The number of columns that fit beside a diagram without crowding it.
-pub fn spare_columns(width_px: f64) -> u8 {
+pub(crate) fn spare_columns(width_px: f64) -> u8 {
     u8::from(width_px >= 1_100.0) + u8::from(width_px >= 1_700.0)
 }
 

@@ -20,7 +20,7 @@ pub struct SignProps {
 /// The notice, a row of fixed height below the diagram. It already appears when the card opens, so that switching a
 /// rule off does not shift the lanes.
 #[component]
-pub fn RuleSign(&SignProps { has_card }: &SignProps) -> Html {
+pub(crate) fn RuleSign(&SignProps { has_card }: &SignProps) -> Html {
     let actions = use_actions();
     let doc = use_store_by(&actions.doc, |doc| (doc.run.clone(), doc.presenting.quiz));
     let view_state =

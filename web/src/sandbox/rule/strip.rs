@@ -19,7 +19,7 @@ const ROWS: usize = 4;
 const COLUMNS: usize = 58;
 
 #[component]
-pub fn RuleStrip() -> Html {
+pub(crate) fn RuleStrip() -> Html {
     style::adopt_file(CSS);
     let actions = use_actions();
     let doc = use_store_by(&actions.doc, |doc| (doc.run.clone(), unrelated_event(doc), is_narrated(doc)));

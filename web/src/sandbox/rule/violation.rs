@@ -41,7 +41,7 @@ enum Next {
 }
 
 #[component]
-pub fn FindViolation() -> Html {
+pub(crate) fn FindViolation() -> Html {
     let actions = use_actions();
     let note = use_state(|| None::<Note>);
     let has_note = note.is_some();

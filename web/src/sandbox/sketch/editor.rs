@@ -71,7 +71,7 @@ struct Outcome {
 }
 
 #[component]
-pub fn Editor(props: &EditorProps) -> Html {
+pub(crate) fn Editor(props: &EditorProps) -> Html {
     let (actions, doc, field) = (use_actions(), &props.doc, use_node_ref());
     let tool = use_state_eq(|| Some(Tool::Pen));
     let outcome = use_state_eq(|| None::<Outcome>);

@@ -14,7 +14,7 @@ use wasm_bindgen::JsCast;
 use web_sys::DataTransfer;
 use yew::prelude::*;
 
-pub use self::editor::EditorProps;
+pub(crate) use self::editor::EditorProps;
 use crate::base::lazy::{self, Lazy};
 use crate::sandbox::hooks::keys::is_held;
 use crate::state::actions::Actions;
@@ -33,12 +33,12 @@ pub fn editor(config: &Config, props: EditorProps, has_room: bool) -> Html {
     }
 }
 
-pub fn open_blank(actions: &Actions) {
+pub(crate) fn open_blank(actions: &Actions) {
     actions.open.emit(Opening::Link(SKETCH.to_owned()));
 }
 
 /// An empty sketch of three processes, with Lamport clocks switched on.
-pub fn logical_clocks() -> Opening {
+pub(crate) fn logical_clocks() -> Opening {
     opening("sketch 1\ntitle Logical clocks\nnodes P, Q, R\nclocks lamport\n".to_owned())
 }
 
@@ -51,7 +51,7 @@ pub fn opening(text: String) -> Opening {
 
 /// Opens a sketch, a sequence diagram or a text of moves that is pasted outside any field.
 #[hook]
-pub fn use_paste(actions: &Actions) {
+pub(crate) fn use_paste(actions: &Actions) {
     use_effect_with(actions.clone(), |actions| {
         let actions = actions.clone();
         let listener = EventListener::new(&document(), "paste", move |event| {

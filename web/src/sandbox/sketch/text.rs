@@ -4,7 +4,7 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 /// An example of each kind of line in a sketch, with its meaning.
-pub const EXAMPLES: &[(&str, &str)] = &[
+pub(crate) const EXAMPLES: &[(&str, &str)] = &[
     ("P -> Q: hello", "message"),
     ("P@1 -> Q@4", "with times"),
     ("P -x Q", "lost"),
@@ -21,7 +21,7 @@ pub const EXAMPLES: &[(&str, &str)] = &[
 ];
 
 /// Focuses the field and selects what follows the colon of a line, so that typing replaces it.
-pub fn select_label(field: &NodeRef, line: usize) {
+pub(crate) fn select_label(field: &NodeRef, line: usize) {
     let Some(field) = field.cast::<HtmlTextAreaElement>() else { return };
     let units = |text: &str| text.encode_utf16().count() as u32;
     let text = field.value();

@@ -79,7 +79,12 @@ pub fn Bar(props: &BarProps) -> Html {
 }
 
 /// Renders the buttons that move to the transport when there is no top bar.
-pub fn slim_buttons(actions: &Actions, chrome: &Chrome, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
+pub(crate) fn slim_buttons(
+    actions: &Actions,
+    chrome: &Chrome,
+    doc: &OpenDocument,
+    pop: &Option<Pop>,
+) -> Html {
     html! {
         <div class="bar-group slim-buttons" data-pops="">
             <span hidden={!chrome.has_verbs}>{ undo(actions, doc.can_undo()) }</span>
@@ -95,7 +100,7 @@ fn undo(actions: &Actions, can_undo: bool) -> Html {
     button.hint("u, Ctrl+Z").class("quiet").disabled(!can_undo).html()
 }
 
-pub fn more_button(actions: &Actions, pop: &Option<Pop>) -> Html {
+pub(crate) fn more_button(actions: &Actions, pop: &Option<Pop>) -> Html {
     let button = Button::new(Sign::Dots, "More", actions.toggling(pop, &Pop::More));
     button.class("quiet more-key").expanded(*pop == Some(Pop::More)).html()
 }

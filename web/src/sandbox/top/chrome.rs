@@ -118,7 +118,7 @@ impl Chrome {
         )
     }
 
-    pub fn panels_button(&self, actions: &Actions) -> Html {
+    pub(crate) fn panels_button(&self, actions: &Actions) -> Html {
         let actions = actions.clone();
         let onclick = Callback::from(move |_| toggle_panels(&actions));
         let has_all = self.only.is_none();
@@ -126,7 +126,7 @@ impl Chrome {
         button.hint("h: nodes, invariants, script, set-up").class("quiet panels-key").pressed(has_all).html()
     }
 
-    pub fn tools_button(&self, actions: &Actions) -> Html {
+    pub(crate) fn tools_button(&self, actions: &Actions) -> Html {
         let button = Button::new(Sign::Eye, "View", actions.preferring(PreferencesAction::Tools)).worded();
         let button = button.hint("other views, labels, search, zoom").class("quiet tools-key");
         button.pressed(self.has_tools).disabled(self.needs_tools).html()
@@ -139,7 +139,7 @@ fn follows_reader(config: &Config, view_state: &ViewState) -> bool {
 }
 
 /// Switches between showing all panels, and only those that the view lists or currently needs.
-pub fn toggle_panels(actions: &Actions) {
+pub(crate) fn toggle_panels(actions: &Actions) {
     if follows_reader(&actions.config, &actions.view_state.get()) {
         actions.preferences.dispatch(PreferencesAction::Aside);
     } else {
@@ -149,7 +149,7 @@ pub fn toggle_panels(actions: &Actions) {
 
 /// Carries out [`Request::ListPanel`].
 #[hook]
-pub fn use_panel_list(actions: &Actions) {
+pub(crate) fn use_panel_list(actions: &Actions) {
     let stores = actions.clone();
     let handler = move |request| {
         let Request::ListPanel(panel) = request else { return false };

@@ -86,7 +86,7 @@ const FIRST_STEPS: &[&str] = &[
 ];
 
 lazy::chunk! {
-    pub static HELP: help(bool) = |&is_hosted| help(is_hosted);
+    pub(crate) static HELP: help(bool) = |&is_hosted| help(is_hosted);
 }
 
 fn help(is_hosted: bool) -> Html {

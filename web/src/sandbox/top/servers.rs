@@ -13,7 +13,7 @@ use crate::state::opening::Opening;
 use crate::state::servers::{ADD, REMOVE, members, resized};
 use crate::state::words;
 
-pub fn servers_menu(run: &RunProps) -> Html {
+pub(crate) fn servers_menu(run: &RunProps) -> Html {
     let RunProps { actions, doc, .. } = run;
     let restart = |count| {
         let resized = resized(&doc.scenario, count)?;

@@ -17,7 +17,7 @@ pub struct StateChoiceProps {
 
 /// A checkbox for each state picture of the run, and for each other field of its nodes.
 #[component]
-pub fn StateChoice(props: &StateChoiceProps) -> Html {
+pub(crate) fn StateChoice(props: &StateChoiceProps) -> Html {
     let actions = use_actions();
     let names = use_memo(props.run.clone(), |run| state_names(&*run.session()));
     let view = &props.view_state.view;

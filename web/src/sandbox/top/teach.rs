@@ -21,7 +21,7 @@ use crate::state::doc::{Lesson, LessonScene, OpenDocument, PresentingAction};
 use crate::state::view_state::{LESSON, ViewAction, ViewState};
 
 /// The labels of a lesson's three notes.
-pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
+pub(crate) const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
 
 lazy::chunk! {
     /// Loads a lesson by name, with its protocol's code. Gives its first document and its scenes, or `None` for an unknown name.
@@ -73,7 +73,7 @@ pub(crate) async fn fetched(name: String) -> Result<Option<(Document, Lesson)>, 
 
 /// Loads the named lesson, and hides the future while the lesson is open.
 #[hook]
-pub fn use_lesson(actions: &Actions, name: &Option<String>) {
+pub(crate) fn use_lesson(actions: &Actions, name: &Option<String>) {
     let actions = actions.clone();
     use_effect_with(name.clone(), move |name| {
         let is_open = name.is_some();
@@ -99,7 +99,7 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) {
 
 /// Copies the lesson's current scene into the view state, so that links and exported pictures show it too.
 #[hook]
-pub fn use_scenes(actions: &Actions, doc: &OpenDocument) {
+pub(crate) fn use_scenes(actions: &Actions, doc: &OpenDocument) {
     let had_scene = use_mut_ref(|| false);
     let view_state = actions.view_state.clone();
     use_effect_with(doc.scene().cloned(), move |scene| {
@@ -110,7 +110,7 @@ pub fn use_scenes(actions: &Actions, doc: &OpenDocument) {
 }
 
 /// The notes of the open lesson.
-pub fn teach(actions: &Actions, open: &Option<String>, doc: &OpenDocument) -> Html {
+pub(crate) fn teach(actions: &Actions, open: &Option<String>, doc: &OpenDocument) -> Html {
     let close = Button::new(Sign::Cross, "End the demo", actions.on_view_action(ViewAction::EndLesson));
     html! {
         <section class="teach" aria-label="Notes for the presenter" hidden={open.is_none()}>

@@ -18,7 +18,7 @@ static DEMOS: OnceLock<Vec<Demo>> = OnceLock::new();
 static DEMO_INDEX: OnceLock<Index> = OnceLock::new();
 
 /// The demos that match, best first. Empty until `use_index` has loaded them.
-pub fn find_demos(words: &str) -> Vec<&'static Demo> {
+pub(crate) fn find_demos(words: &str) -> Vec<&'static Demo> {
     let Some((demos, index)) = DEMOS.get().zip(DEMO_INDEX.get()) else { return Vec::new() };
     let demo = |hit: Hit<'_>| {
         let Target::Scenario { protocol, title } = hit.target else { return None };

@@ -59,7 +59,7 @@ lazy::chunk! {
 }
 
 #[hook]
-pub fn use_audit(actions: &Actions, doc: &OpenDocument, is_wanted: bool) -> Audit {
+pub(crate) fn use_audit(actions: &Actions, doc: &OpenDocument, is_wanted: bool) -> Audit {
     let mut models = (*use_store(&actions.claimed_models)).clone();
     let chosen = use_store(&actions.chosen);
     models.extend((*chosen).as_ref().filter(|it| it.verdict.holds() == Some(false)).map(|it| it.model));

@@ -14,7 +14,7 @@ use crate::state::start::Invitation;
 /// Returns the caption at the playhead. During playback, uses the last beat, because the others pass too
 /// quickly to read. The short playback to an answer may have no beat, so it captions every event.
 #[hook]
-pub fn use_caption(doc: &OpenDocument, beats: &[Key], invitation: Option<Invitation>) -> Caption {
+pub(crate) fn use_caption(doc: &OpenDocument, beats: &[Key], invitation: Option<Invitation>) -> Caption {
     let at = if doc.playback.playing && doc.playback.stop.is_none() {
         let passed = beats.partition_point(|&beat| beat <= doc.now);
         beats[..passed].last().copied().unwrap_or(Key::end_of(Ns::ZERO))

@@ -2,7 +2,7 @@
 
 pub mod audit;
 pub mod caption;
-pub mod health;
+pub(crate) mod health;
 pub mod progress;
 mod sections;
 pub mod verbs;
@@ -24,7 +24,7 @@ use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::lecture::{Caption, PlayerCommand};
 use crate::state::preferences::{PreferencesAction, SPEEDS};
 
-pub const NEXT_BEAT: &str = "Next beat";
+pub(crate) const NEXT_BEAT: &str = "Next beat";
 
 pub struct Transport {
     pub caption: Caption,
@@ -97,7 +97,7 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     }
 }
 
-pub fn playhead_buttons(actions: &Actions, doc: &OpenDocument) -> Html {
+pub(crate) fn playhead_buttons(actions: &Actions, doc: &OpenDocument) -> Html {
     let key = |sign, label: &'static str, command, hint| {
         Button::new(sign, label, actions.on_command(command)).hint(hint)
     };
@@ -152,7 +152,7 @@ fn still(shown: &Transport) -> &'static str {
     if shown.is_done || shown.quiz || is_stopped { "" } else { ", still computing" }
 }
 
-pub fn speeds(actions: &Actions, speed: f64) -> Html {
+pub(crate) fn speeds(actions: &Actions, speed: f64) -> Html {
     let choices: Vec<(AttrValue, AttrValue)> =
         SPEEDS.iter().map(|speed| (speed.to_string().into(), format!("{speed}×").into())).collect();
     let onpick = {

@@ -56,7 +56,7 @@ impl Switches {
 }
 
 /// The calls that get buttons. An author's scene gets none, since a call may add a client to the scene.
-pub fn offered_calls(actions: &Actions, doc: &OpenDocument) -> Vec<Verb> {
+pub(crate) fn offered_calls(actions: &Actions, doc: &OpenDocument) -> Vec<Verb> {
     if is_authors_scene(actions, doc) { Vec::new() } else { calls::verbs(&doc.scenario) }
 }
 
@@ -93,7 +93,7 @@ pub fn verbs(actions: &Actions, doc: &OpenDocument, pop: &Option<Pop>) -> Html {
 
 /// The buttons for calls and faults during a presentation. Switches such as *Traffic* are in the *What if…* menu.
 #[component]
-pub fn PresentedVerbs() -> Html {
+pub(crate) fn PresentedVerbs() -> Html {
     let actions = use_actions();
     let doc = use_store_by(&actions.doc, |doc| (doc.run.clone(), Switches::of(doc)));
     let pop = use_store(&actions.pop);
@@ -107,7 +107,7 @@ pub fn PresentedVerbs() -> Html {
 
 /// The button that changes the number of servers. `None` for a JavaScript protocol, a log or a hosted run, whose
 /// servers are fixed.
-pub fn servers_button(actions: &Actions, scenario: &Scenario, pop: &Option<Pop>) -> Option<Html> {
+pub(crate) fn servers_button(actions: &Actions, scenario: &Scenario, pop: &Option<Pop>) -> Option<Html> {
     let is_fixed = actions.config.is_hosted || !scenario.features().has_protocol || is_program(scenario);
     let button = Button::new(Sign::Plus, "Servers…", actions.toggling(pop, &Pop::Servers)).text("Servers");
     (!is_fixed).then(|| button.hint("more or fewer").expanded(*pop == Some(Pop::Servers)).html())

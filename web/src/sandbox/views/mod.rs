@@ -4,7 +4,7 @@
 mod cluster;
 mod illustration;
 mod logs;
-pub mod sights;
+pub(crate) mod sights;
 mod table;
 
 use lightcone_sim::NodeId;
@@ -41,7 +41,7 @@ impl ViewProps {
 
 lazy::chunk! {
     /// The only entry point to the cluster, the logs, the table and the illustrations.
-    pub static VIEW: views(ViewProps) = |props| view(props.clone());
+    pub(crate) static VIEW: views(ViewProps) = |props| view(props.clone());
 }
 
 fn view(props: ViewProps) -> Html {

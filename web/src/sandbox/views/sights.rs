@@ -21,7 +21,7 @@ fn button(actions: &Actions, sight: ViewKind, shown: ViewKind) -> Html {
     }
 }
 
-pub fn sights(actions: &Actions, shown: ViewKind, session: &dyn Session) -> Html {
+pub(crate) fn sights(actions: &Actions, shown: ViewKind, session: &dyn Session) -> Html {
     let all = ViewKind::with_illustrations().filter(|&sight| offered(sight, session) == sight);
     html! { <span class="sights" role="group" aria-label="Shown as">{ for all.map(|sight| button(actions, sight, shown)) }</span> }
 }

@@ -76,7 +76,7 @@ pub(super) fn is_page_stale() -> bool {
 }
 
 /// Whether the sandbox's document with this number was forgotten. The browser's history still has its address.
-pub fn is_forgotten_document(number: u32) -> bool {
+pub(crate) fn is_forgotten_document(number: u32) -> bool {
     Store::ForgottenCount.get().and_then(|count| count.parse().ok()).is_some_and(|count: u32| number <= count)
 }
 

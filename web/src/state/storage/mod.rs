@@ -17,7 +17,8 @@ use js_sys::Reflect;
 use web_sys::Storage;
 use yew::prelude::*;
 
-pub use self::forgetting::{forget, forget_in_tab, is_forgotten_document, leave, start_afresh};
+pub(crate) use self::forgetting::is_forgotten_document;
+pub use self::forgetting::{forget, forget_in_tab, leave, start_afresh};
 pub use self::list::{Area, Merge, Owner, Store};
 use crate::base::dom;
 

@@ -33,7 +33,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::demo::Narration;
 use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
-pub use self::banners::{BannerAction, Banners, Retry, Trouble};
+pub use self::banners::{BannerAction, Banners, Retry};
 use self::computing::Pending;
 pub use self::editing::Editing;
 pub use self::intervention::{Fault, Intervention};

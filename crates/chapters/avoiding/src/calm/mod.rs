@@ -191,7 +191,7 @@ impl Calm {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut garbage = Self::scenario(None);
         garbage.params.insert("program".to_owned(), "garbage".into());
         vec![("For want of a link, what is in use is freed", garbage)]

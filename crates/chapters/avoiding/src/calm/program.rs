@@ -82,11 +82,11 @@ impl fmt::Display for Fact {
 
 impl Program {
     /// Whether more facts can only add conclusions.
-    pub fn is_monotone(self) -> bool {
+    pub(crate) fn is_monotone(self) -> bool {
         matches!(self, Program::Reachable | Program::Deadlock)
     }
 
-    pub fn conclusions<'a>(self, facts: impl Iterator<Item = &'a Fact>) -> Set<EcoString> {
+    pub(crate) fn conclusions<'a>(self, facts: impl Iterator<Item = &'a Fact>) -> Set<EcoString> {
         let links = facts
             .filter_map(|fact| match fact {
                 Fact::Link(from, to) => Some((from, to)),

@@ -26,7 +26,7 @@ pub struct Disk {
 }
 
 impl Disk {
-    pub fn balance(&self) -> i64 {
+    pub(crate) fn balance(&self) -> i64 {
         balance(self.facts.values())
     }
 

@@ -79,7 +79,7 @@ pub enum Change {
 }
 
 impl Change {
-    pub fn time_mut(&mut self) -> Option<&mut u64> {
+    pub(crate) fn time_mut(&mut self) -> Option<&mut u64> {
         match self {
             Change::Write(time, _) | Change::Set(time, ..) => Some(time),
             _ => None,
@@ -126,7 +126,7 @@ impl Data {
         }
     }
 
-    pub fn entries_of(&self, key: &str) -> Set<Dot> {
+    pub(crate) fn entries_of(&self, key: &str) -> Set<Dot> {
         match self {
             Data::Entries(entries) => {
                 entries.iter().filter(|(_, entry)| entry.key == key).map(|(dot, _)| *dot).collect()
@@ -177,7 +177,7 @@ impl Data {
 
     /// Merges another replica's state or delta. `mine` holds the updates that this replica has seen. If one side has
     /// seen an entry's update but lacks the entry, it has removed the entry.
-    pub fn merge(&mut self, kind: Type, mine: &Set<Dot>, news: &News) {
+    pub(crate) fn merge(&mut self, kind: Type, mine: &Set<Dot>, news: &News) {
         match (self, &news.data) {
             (Data::Counts(counts), Data::Counts(other)) => {
                 for (node, (added, taken)) in other {
@@ -217,7 +217,7 @@ impl Data {
 
     /// Returns a pair: the changes made by updates outside `known`, and the updates in `known` whose entries have not
     /// been removed.
-    pub fn since(&self, seen: &Set<Dot>, known: &Set<Dot>) -> (Data, Set<Dot>) {
+    pub(crate) fn since(&self, seen: &Set<Dot>, known: &Set<Dot>) -> (Data, Set<Dot>) {
         let mut kept = Set::new();
         let data = match self {
             Data::Counts(counts) => {

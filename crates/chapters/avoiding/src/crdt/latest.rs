@@ -22,20 +22,20 @@ pub struct LatestMap {
 }
 
 impl LatestMap {
-    pub fn set(&mut self, key: &EcoString, cell: &Cell) {
+    pub(crate) fn set(&mut self, key: &EcoString, cell: &Cell) {
         if self.cells.get(key).is_none_or(|known| cell > known) {
             self.cells.insert(key.clone(), cell.clone());
         }
     }
 
-    pub fn merge(&mut self, other: &LatestMap) {
+    pub(crate) fn merge(&mut self, other: &LatestMap) {
         for (key, cell) in other.cells.iter() {
             self.set(key, cell);
         }
     }
 
     /// Returns the delta: the cells written by updates that are not in `known`.
-    pub fn since(&self, known: &Set<Dot>) -> LatestMap {
+    pub(crate) fn since(&self, known: &Set<Dot>) -> LatestMap {
         let fresh = self.cells.iter().filter(|(_, cell)| !known.contains(&cell.dot));
         LatestMap { cells: fresh.map(|(key, cell)| (key.clone(), cell.clone())).collect() }
     }
@@ -70,7 +70,7 @@ impl LatestMap {
         self.cells.len()
     }
 
-    pub fn tombstones(&self) -> usize {
+    pub(crate) fn tombstones(&self) -> usize {
         self.cells.values().filter(|cell| cell.value.is_none()).count()
     }
 }

@@ -134,7 +134,7 @@ impl Text {
     }
 
     /// Returns the position for an insertion before the visible character at `index`.
-    pub fn place(&self, kind: Type, index: usize) -> Place {
+    pub(crate) fn place(&self, kind: Type, index: usize) -> Place {
         let (order, shown) = (self.order(), self.shown());
         let left = index.min(shown.len()).checked_sub(1).and_then(|index| shown.get(index)).copied();
         let after =
@@ -161,7 +161,7 @@ impl Text {
         }
     }
 
-    pub fn letters(&self, index: usize, count: usize) -> Set<Id> {
+    pub(crate) fn letters(&self, index: usize, count: usize) -> Set<Id> {
         self.shown().into_iter().skip(index).take(count).collect()
     }
 
@@ -182,13 +182,13 @@ impl Text {
         }
     }
 
-    pub fn erase(&mut self, by: Dot, gone: &Set<Id>) {
+    pub(crate) fn erase(&mut self, by: Dot, gone: &Set<Id>) {
         for id in gone {
             self.erased.get_or_insert(*id, by);
         }
     }
 
-    pub fn merge(&mut self, other: &Text) {
+    pub(crate) fn merge(&mut self, other: &Text) {
         for (id, letter) in &other.letters {
             self.letters.get_or_insert(*id, letter.clone());
         }
@@ -198,7 +198,7 @@ impl Text {
     }
 
     /// Returns the delta: the insertions and erasures of updates that are not in `known`.
-    pub fn since(&self, known: &Set<Dot>) -> Text {
+    pub(crate) fn since(&self, known: &Set<Dot>) -> Text {
         let letters = self.letters.iter().filter(|((dot, _), _)| !known.contains(dot));
         let erased = self.erased.iter().filter(|(_, dot)| !known.contains(dot));
         Text {

@@ -39,7 +39,7 @@ pub struct Site {
 }
 
 impl Site {
-    pub fn is_hot(&self) -> bool {
+    pub(crate) fn is_hot(&self) -> bool {
         !self.hot.is_empty()
     }
 
@@ -47,7 +47,7 @@ impl Site {
         self.hot.keys()
     }
 
-    pub fn hot(&self) -> String {
+    pub(crate) fn hot(&self) -> String {
         self.hot_keys().join_or(", ", "nothing")
     }
 }

@@ -21,12 +21,12 @@ impl Mass {
     }
 
     /// Rounds towards zero.
-    pub fn half(self) -> Mass {
+    pub(crate) fn half(self) -> Mass {
         Mass { sum: self.sum / 2, weight: self.weight / 2 }
     }
 
     /// Returns the raw fixed-point weight.
-    pub fn weight(self) -> u64 {
+    pub(crate) fn weight(self) -> u64 {
         self.weight.unsigned_abs()
     }
 

@@ -15,7 +15,7 @@
 //!
 //! Sums and weights are fixed-point numbers. The sender keeps the remainder of each halving, so rounding loses nothing.
 
-pub mod mass;
+pub(crate) mod mass;
 
 use std::fmt;
 use std::str::FromStr;
@@ -32,7 +32,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
-pub use self::mass::Mass;
+pub(crate) use self::mass::Mass;
 
 #[derive(Clone, Debug)]
 pub struct PushSum {
@@ -112,7 +112,7 @@ impl PushSum {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut sum = Self::scenario(None);
         sum.params.insert("wanted".to_owned(), "sum".into());
         let mut change = Self::scenario(None);

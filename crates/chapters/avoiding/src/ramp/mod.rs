@@ -174,7 +174,7 @@ impl FromStr for Op {
 
 impl Op {
     /// Whether the operation was written as `get x` or `put x 1` instead of `txn …`.
-    pub fn is_single(&self) -> bool {
+    pub(crate) fn is_single(&self) -> bool {
         self.text.is_single
     }
 }
@@ -277,7 +277,7 @@ impl Ramp {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let with = |name: &str, value: &str| {
             let mut scenario = between();
             scenario.params.insert(name.to_owned(), value.into());

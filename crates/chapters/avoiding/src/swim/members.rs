@@ -27,13 +27,13 @@ pub struct Standing {
 }
 
 impl Standing {
-    pub fn joined(life: u32) -> Standing {
+    pub(crate) fn joined(life: u32) -> Standing {
         Standing { life, incarnation: 0, health: Health::Alive }
     }
 
     /// Whether `self` takes precedence over `known` (§4.2). The later life wins. Within a life, death is final;
     /// otherwise the higher incarnation wins, and on a tie `Suspect` beats `Alive`.
-    pub fn replaces(self, known: Standing) -> bool {
+    pub(crate) fn replaces(self, known: Standing) -> bool {
         let rank = |standing: Standing| {
             let Standing { life, incarnation, health } = standing;
             let is_dead = health == Health::Dead;
@@ -59,12 +59,12 @@ impl Members {
         Members { known, untold: Map::new() }
     }
 
-    pub fn of(&self, member: NodeId) -> Standing {
+    pub(crate) fn of(&self, member: NodeId) -> Standing {
         self.known.get(&member).copied().unwrap_or(Standing::joined(0))
     }
 
     /// Applies an update and queues it for dissemination. Returns false, and does nothing, if the update is stale.
-    pub fn learn(&mut self, (member, standing): MemberUpdate) -> bool {
+    pub(crate) fn learn(&mut self, (member, standing): MemberUpdate) -> bool {
         let is_news = standing.replaces(self.of(member));
         if is_news {
             self.known.insert(member, standing);
@@ -74,17 +74,17 @@ impl Members {
     }
 
     /// Sets this member's own standing and queues it for dissemination, regardless of precedence.
-    pub fn say(&mut self, me: NodeId, standing: Standing) {
+    pub(crate) fn say(&mut self, me: NodeId, standing: Standing) {
         self.known.insert(me, standing);
         self.untold.insert(me, 0);
     }
 
-    pub fn with(&self, health: Health, but: NodeId) -> Vec<NodeId> {
+    pub(crate) fn with(&self, health: Health, but: NodeId) -> Vec<NodeId> {
         let found = self.known.iter().filter(|(member, known)| **member != but && known.health == health);
         found.map(|(member, _)| *member).collect_vec()
     }
 
-    pub fn living(&self, but: NodeId) -> Vec<NodeId> {
+    pub(crate) fn living(&self, but: NodeId) -> Vec<NodeId> {
         let found =
             self.known.iter().filter(|(member, known)| **member != but && known.health != Health::Dead);
         found.map(|(member, _)| *member).collect_vec()
@@ -92,7 +92,7 @@ impl Members {
 
     /// Returns the updates to piggyback on a message to `to`: least sent first, each at most `times` times. If `to` is
     /// suspected or dead, its own entry is always included, so that it can refute.
-    pub fn take_news(&mut self, to: NodeId, times: u32) -> Vec<MemberUpdate> {
+    pub(crate) fn take_news(&mut self, to: NodeId, times: u32) -> Vec<MemberUpdate> {
         let mut next = self.untold.iter().map(|(member, told)| (*told, *member)).collect_vec();
         sort(&mut next);
         next.truncate(NEWS_A_MESSAGE);

@@ -93,11 +93,11 @@ impl<M: Clone> End<M> {
         self.pair() == Some(pair.turned())
     }
 
-    pub fn in_flight(&self) -> u32 {
+    pub(crate) fn in_flight(&self) -> u32 {
         self.sent - self.acked
     }
 
-    pub fn waiting(&self) -> u32 {
+    pub(crate) fn waiting(&self) -> u32 {
         (self.queue.len() as u32).saturating_sub(self.in_flight())
     }
 

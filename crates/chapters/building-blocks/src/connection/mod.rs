@@ -33,8 +33,9 @@ use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol};
 
 pub use end::End;
 pub use segment::{Number, Pair, Segment};
+pub(crate) use usual::ConnectionDefaults;
 use usual::MEANINGS;
-pub use usual::{Alone, ConnectionDefaults, OnRequest, Options, OrDatagrams, Settings, Transport};
+pub use usual::{Alone, OnRequest, Options, OrDatagrams, Settings, Transport};
 
 /// Runs `P` over connections or datagrams. `U` supplies the default options.
 #[derive(Debug)]

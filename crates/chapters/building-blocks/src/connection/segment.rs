@@ -24,7 +24,7 @@ pub struct Pair {
 
 impl Pair {
     /// Returns the pair from the peer's point of view.
-    pub fn turned(self) -> Pair {
+    pub(crate) fn turned(self) -> Pair {
         Pair { mine: self.yours, yours: self.mine }
     }
 

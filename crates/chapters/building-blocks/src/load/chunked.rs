@@ -115,7 +115,7 @@ impl<K: Ord + Copy, V: Clone> Chunked<K, V> {
         self.take(0, 0)
     }
 
-    pub fn pop_last(&mut self) -> Option<(K, V)> {
+    pub(crate) fn pop_last(&mut self) -> Option<(K, V)> {
         let key = self.iter().next_back()?.0;
         Some((key, self.remove(key)?))
     }

@@ -176,7 +176,7 @@ pub struct Changes {
 impl Changes {
     /// Parses one or more of `add-server D`, `add-learner D` and `remove-server A`. The prefix `joint` sets
     /// `stays_joint`.
-    pub fn of_words(words: &[&str]) -> Option<Changes> {
+    pub(crate) fn of_words(words: &[&str]) -> Option<Changes> {
         let (stays_joint, words) = match words {
             ["joint", words @ ..] => (true, words),
             words => (false, words),
@@ -208,7 +208,7 @@ impl Changes {
     }
 
     /// The short form shown in a log entry: `+D −A`.
-    pub fn short(&self) -> String {
+    pub(crate) fn short(&self) -> String {
         let short = |change: &Change| match change {
             Change::AddServer(server) => format!("+{server}"),
             Change::AddLearner(server) => format!("+({server})"),

@@ -37,7 +37,7 @@ impl Record {
         (&*self.0.what as &dyn Any).downcast_ref()
     }
 
-    pub fn digest(&self) -> u64 {
+    pub(crate) fn digest(&self) -> u64 {
         self.0.digest
     }
 

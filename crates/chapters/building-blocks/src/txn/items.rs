@@ -132,7 +132,7 @@ pub enum Value {
 }
 
 impl Value {
-    pub fn number(&self) -> i64 {
+    pub(crate) fn number(&self) -> i64 {
         if let Value::Number(number) = self { *number } else { 0 }
     }
 
@@ -182,7 +182,7 @@ enum Relation {
 }
 
 impl Constraint {
-    pub fn items(&self) -> impl Iterator<Item = &Items> {
+    pub(crate) fn items(&self) -> impl Iterator<Item = &Items> {
         self.terms.iter().map(|(_, items)| items)
     }
 

@@ -52,7 +52,7 @@ pub struct Part {
 }
 
 impl Part {
-    pub fn on_the_way(&self) -> u64 {
+    pub(crate) fn on_the_way(&self) -> u64 {
         self.channels.values().flatten().sum()
     }
 }

@@ -89,18 +89,18 @@ impl Bank {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut naive = Bank::scenario(None);
         naive.params.insert("snapshot".to_owned(), "naive".into());
         vec![("Naive: everybody writes down a balance", naive)]
     }
 
-    pub fn issued(&self) -> u64 {
+    pub(crate) fn issued(&self) -> u64 {
         self.params.initial * u64::from(self.servers)
     }
 
     /// Encodes a snapshot's ID as an epoch number for display. `epoch_name` decodes it.
-    pub fn number(&self, snapshot: Snapshot) -> u64 {
+    pub(crate) fn number(&self, snapshot: Snapshot) -> u64 {
         u64::from(snapshot.number.saturating_sub(1)) * u64::from(self.servers)
             + u64::from(snapshot.initiator.number())
             + 1

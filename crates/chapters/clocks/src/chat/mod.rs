@@ -219,7 +219,7 @@ impl Chat {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut scenario = Scenario { until: Ns::s(1), ..Self::scenario(None) };
         scenario.workload.ops.clear();
         scenario.network.latency = Latency::Constant(Ns::ms(20));

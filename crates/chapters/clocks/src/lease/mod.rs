@@ -32,7 +32,7 @@ mod client;
 mod facts;
 mod monitor;
 
-pub const LOCK_SERVICE: NodeId = NodeId::server(0);
+pub(crate) const LOCK_SERVICE: NodeId = NodeId::server(0);
 pub const STORAGE: NodeId = NodeId::server(1);
 
 #[derive(Debug)]

@@ -104,12 +104,12 @@ impl Mutex {
         scenario
     }
 
-    pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub(crate) fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.servers).map(NodeId::server)
     }
 
     /// Encodes a request as an epoch number, preserving the total order.
-    pub fn number(&self, request: Request) -> u64 {
+    pub(crate) fn number(&self, request: Request) -> u64 {
         request.time.saturating_sub(1) * u64::from(self.servers) + u64::from(request.process.number()) + 1
     }
 

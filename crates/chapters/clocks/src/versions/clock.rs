@@ -15,7 +15,7 @@ pub struct Clock {
 }
 
 impl Clock {
-    pub fn vector(&self) -> &VersionVector {
+    pub(crate) fn vector(&self) -> &VersionVector {
         &self.vector
     }
 
@@ -25,7 +25,7 @@ impl Clock {
         self.counted.insert(dot.by, now);
     }
 
-    pub fn merge(&mut self, other: &Clock) {
+    pub(crate) fn merge(&mut self, other: &Clock) {
         self.vector.merge(&other.vector);
         for (&by, &when) in &other.counted {
             let counted = self.counted.get_or_insert(by, when);
@@ -35,7 +35,7 @@ impl Clock {
 
     /// Drops the least recently updated entries until `keep` remain, and returns their nodes. Drops nothing if `keep`
     /// is 0.
-    pub fn prune(&mut self, keep: u32) -> Vec<NodeId> {
+    pub(crate) fn prune(&mut self, keep: u32) -> Vec<NodeId> {
         let surplus = match keep {
             0 => 0,
             keep => self.vector.len().saturating_sub(keep as usize),

@@ -93,14 +93,6 @@ pub enum Op {
     Update(EcoString, EcoString),
 }
 
-impl Op {
-    pub fn key(&self) -> &EcoString {
-        match self {
-            Op::Get(key) | Op::Put(key, _) | Op::Blind(key, _) | Op::Update(key, _) => key,
-        }
-    }
-}
-
 /// The maximum length of a key or a value, so that it fits in an arrow label.
 const CHARS_MAX: usize = 20;
 

@@ -175,7 +175,7 @@ impl Versions {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let explosion = |clock: &str| {
             let mut scenario = Scenario { until: Ns::s(4), ..Versions::scenario(Some(1)) };
             scenario.params.insert("clock".to_owned(), clock.into());

@@ -113,7 +113,7 @@ impl Object {
         Read { values: self.values().into_iter().cloned().collect_vec(), context }
     }
 
-    pub fn entries(&self) -> usize {
+    pub(crate) fn entries(&self) -> usize {
         match self {
             Object::Dotted(set) => set.context().len(),
             Object::Versions(versions) => {
@@ -123,7 +123,7 @@ impl Object {
         }
     }
 
-    pub fn put(&mut self, rule: Rule, put: Put<'_>) -> PutResult {
+    pub(crate) fn put(&mut self, rule: Rule, put: Put<'_>) -> PutResult {
         match self {
             Object::Dotted(set) => {
                 set.update(put.context.vector(), put.written.clone(), put.server);
@@ -161,7 +161,7 @@ impl Object {
     }
 
     /// Merges another server's copy. Ignores a copy of a different variant, which cannot occur within one run.
-    pub fn sync(&mut self, other: &Object) {
+    pub(crate) fn sync(&mut self, other: &Object) {
         match (self, other) {
             (Object::Dotted(set), Object::Dotted(other)) => set.sync(other),
             (Object::Versions(versions), Object::Versions(others)) => {

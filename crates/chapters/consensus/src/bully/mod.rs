@@ -180,7 +180,7 @@ impl fmt::Display for Standing {
 
 impl StateVector {
     /// Returns this node's coordinator, or `None` during recovery or an election.
-    pub fn follows(&self) -> Option<NodeId> {
+    pub(crate) fn follows(&self) -> Option<NodeId> {
         self.coordinator.filter(|_| matches!(self.standing, Standing::Reorganization | Standing::Normal))
     }
 }
@@ -203,7 +203,7 @@ impl Bully {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         // E crashes. Its last heartbeat to B is lost, so B misses it first.
         let mut scenario = Scenario { until: Ns::ms(700), script: Vec::new(), ..Self::scenario(Some(5)) };
         scenario.params.insert("algorithm".to_owned(), "textbook".into());

@@ -18,7 +18,7 @@ pub struct Update {
 }
 
 impl Update {
-    pub fn short(&self) -> String {
+    pub(crate) fn short(&self) -> String {
         format!("{}={}", self.key, self.value)
     }
 }
@@ -51,14 +51,14 @@ impl History {
         self.len() == 0
     }
 
-    pub fn append(&mut self, update: Update) {
+    pub(crate) fn append(&mut self, update: Update) {
         let before = self.digest_at(self.len());
         let client = u64::from(update.id.client.number());
         let digest = before.word(update.number).word(client).text(&update.key).text(&update.value);
         self.updates.push((update, digest));
     }
 
-    pub fn after(&self, number: u64) -> Vec<Update> {
+    pub(crate) fn after(&self, number: u64) -> Vec<Update> {
         // Numbers have gaps only in a broken variant.
         let mut index = self.len().min(usize::try_from(number).unwrap_or(usize::MAX));
         while index > 0 && self.updates.get(index - 1).is_some_and(|(update, _)| update.number > number) {
@@ -74,12 +74,12 @@ impl History {
         Some(update).filter(|update| update.number == number)
     }
 
-    pub fn newest(&self, key: &str) -> Option<&Update> {
+    pub(crate) fn newest(&self, key: &str) -> Option<&Update> {
         let updates = (0..self.len()).rev().filter_map(|index| self.updates.get(index));
         updates.map(|(update, _)| update).find(|update| update.key == key)
     }
 
-    pub fn has(&self, id: OpId) -> bool {
+    pub(crate) fn has(&self, id: OpId) -> bool {
         (0..self.len()).rev().filter_map(|index| self.updates.get(index)).any(|(update, _)| update.id == id)
     }
 
@@ -87,7 +87,7 @@ impl History {
         self.updates.span(from, to).into_iter().map(|(update, _)| update)
     }
 
-    pub fn digest_at(&self, len: usize) -> Digest {
+    pub(crate) fn digest_at(&self, len: usize) -> Digest {
         len.checked_sub(1).and_then(|index| self.updates.get(index)).map_or(Digest(0), |(_, digest)| *digest)
     }
 }

@@ -144,23 +144,23 @@ impl Config {
     }
 
     /// Returns the epoch in which `node` joined, or `None` if it is not in the chain.
-    pub fn since(&self, node: NodeId) -> Option<u64> {
+    pub(crate) fn since(&self, node: NodeId) -> Option<u64> {
         self.index_of(node).map(|index| self.chain[index].since)
     }
 
-    pub fn head(&self) -> Option<NodeId> {
+    pub(crate) fn head(&self) -> Option<NodeId> {
         self.chain.first().map(|member| member.node)
     }
 
-    pub fn tail(&self) -> Option<NodeId> {
+    pub(crate) fn tail(&self) -> Option<NodeId> {
         self.chain.last().map(|member| member.node)
     }
 
-    pub fn predecessor(&self, node: NodeId) -> Option<NodeId> {
+    pub(crate) fn predecessor(&self, node: NodeId) -> Option<NodeId> {
         self.chain.get(self.index_of(node)?.checked_sub(1)?).map(|member| member.node)
     }
 
-    pub fn successor(&self, node: NodeId) -> Option<NodeId> {
+    pub(crate) fn successor(&self, node: NodeId) -> Option<NodeId> {
         self.chain.get(self.index_of(node)? + 1).map(|member| member.node)
     }
 }
@@ -256,7 +256,7 @@ impl Chain {
         self.params.variant == variant
     }
 
-    pub fn master(&self) -> NodeId {
+    pub(crate) fn master(&self) -> NodeId {
         NodeId::server(self.servers.saturating_sub(1))
     }
 }

@@ -33,11 +33,11 @@ pub struct Txn {
 const CLIENT_BITS: u32 = 32;
 
 impl Txn {
-    pub fn as_number(self) -> u64 {
+    pub(crate) fn as_number(self) -> u64 {
         u64::from(self.client.number()) << CLIENT_BITS | u64::from(self.number)
     }
 
-    pub fn of_number(number: u64) -> Txn {
+    pub(crate) fn of_number(number: u64) -> Txn {
         Txn { number: number as u32, client: NodeId::client((number >> CLIENT_BITS) as u16) }
     }
 }
@@ -95,7 +95,7 @@ pub enum Msg {
 }
 
 impl Msg {
-    pub fn txn(&self) -> Txn {
+    pub(crate) fn txn(&self) -> Txn {
         match self {
             Msg::Run { txn, .. }
             | Msg::Begin { txn, .. }

@@ -59,7 +59,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
-pub use leader::Ballots;
+pub(crate) use leader::Ballots;
 pub use messages::{Ballot, Msg, Ret, Timer, Txn, Votes};
 
 params! {
@@ -164,7 +164,7 @@ impl Commit {
         !node.is_client() && role.contains(&node.number())
     }
 
-    pub fn quorum(&self) -> usize {
+    pub(crate) fn quorum(&self) -> usize {
         let faults = usize::from(self.params.faults);
         if self.is(Variant::QuorumTooSmall) { faults.max(1) } else { faults + 1 }
     }

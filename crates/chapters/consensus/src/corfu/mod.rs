@@ -56,7 +56,8 @@ use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
 pub use client::{Client, Phase};
-pub use messages::{Msg, Projection, Timer};
+pub(crate) use messages::Projection;
+pub use messages::{Msg, Timer};
 pub use server::{Server, Stable};
 
 params! {
@@ -120,7 +121,7 @@ impl Corfu {
         Projection { epoch: 1, sequencer: NodeId::server(0), storage, start: Index(0) }
     }
 
-    pub fn auxiliary(&self) -> NodeId {
+    pub(crate) fn auxiliary(&self) -> NodeId {
         NodeId::server(self.servers - 1)
     }
 }

@@ -21,7 +21,7 @@ const LEARNED: u64 = 0;
 const CHOSEN: &str = "a value is learned";
 
 impl State {
-    pub fn learned(&self) -> Option<&Value> {
+    pub(crate) fn learned(&self) -> Option<&Value> {
         match self {
             State::Server(server) => server.learned.as_ref(),
             State::Client(client) => client.learned.as_ref(),

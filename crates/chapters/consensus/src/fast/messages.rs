@@ -71,7 +71,7 @@ impl Votes {
         votes.filter(|(_, value)| **value == vote.value).map(|(&voter, _)| voter)
     }
 
-    pub fn of(&self, round: Round) -> Map<NodeId, Value> {
+    pub(crate) fn of(&self, round: Round) -> Map<NodeId, Value> {
         self.0.get(&round).cloned().unwrap_or_default()
     }
 

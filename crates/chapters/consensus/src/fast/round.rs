@@ -26,7 +26,7 @@ impl Round {
         Round { attempt: self.attempt.saturating_add(1), is_fast, ..self }
     }
 
-    pub fn coordinator(self) -> NodeId {
+    pub(crate) fn coordinator(self) -> NodeId {
         self.ballot.proposer
     }
 }
@@ -51,19 +51,19 @@ pub struct Quorums {
 const COLOURS: u64 = 8;
 
 impl Quorums {
-    pub fn of(&self, round: Round) -> usize {
+    pub(crate) fn of(&self, round: Round) -> usize {
         if round.is_fast { self.fast } else { self.classic }
     }
 
     /// Encodes a round as an epoch number for the diagram.
-    pub fn number(&self, round: Round) -> u64 {
+    pub(crate) fn number(&self, round: Round) -> u64 {
         let ballot = u64::from(round.ballot.round).saturating_sub(1) * self.acceptors as u64
             + u64::from(round.coordinator().number());
         ballot * COLOURS + u64::from(round.attempt).min(COLOURS - 1) + 1
     }
 
     /// Decodes an epoch from `number`. The encoding drops `is_fast`.
-    pub fn round(&self, number: u64) -> Round {
+    pub(crate) fn round(&self, number: u64) -> Round {
         let (ballot, attempt) = (number.saturating_sub(1) / COLOURS, number.saturating_sub(1) % COLOURS);
         let acceptors = self.acceptors.max(1) as u64;
         let coordinator = NodeId::server((ballot % acceptors) as u16);

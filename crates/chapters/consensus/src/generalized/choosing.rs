@@ -38,7 +38,7 @@ impl Quorums {
     }
 
     /// Returns the chosen commands for `key`, given the histories accepted in one ballot.
-    pub fn chosen(&self, accepted: &Map<NodeId, History>, key: &Key) -> Sequence {
+    pub(crate) fn chosen(&self, accepted: &Map<NodeId, History>, key: &Key) -> Sequence {
         Self::shared(&Self::sequences(accepted.values(), key), self.fast)
     }
 
@@ -46,7 +46,7 @@ impl Quorums {
     ///
     /// `answered` is the number of promises, and `accepted` holds their histories from the highest reported ballot.
     /// Acceptors that have not answered may have accepted anything in that ballot.
-    pub fn proved_safe(&self, accepted: &[&History], answered: usize) -> History {
+    pub(crate) fn proved_safe(&self, accepted: &[&History], answered: usize) -> History {
         let enough = self.fast.saturating_sub(self.acceptors.saturating_sub(answered));
         if let Some(&history) = accepted.first().filter(|_| accepted.len() < enough) {
             // Too few acceptors took part in that ballot to choose anything. Any of its histories is safe, since each
@@ -64,7 +64,7 @@ impl Quorums {
 
     /// Whether proposals have collided on `key`: acceptors have accepted commands beyond the chosen prefix, but none of
     /// these can still reach a quorum.
-    pub fn have_collided(&self, accepted: &Map<NodeId, History>, key: &Key) -> bool {
+    pub(crate) fn have_collided(&self, accepted: &Map<NodeId, History>, key: &Key) -> bool {
         let sequences = Self::sequences(accepted.values(), key);
         let chosen = Self::shared(&sequences, self.fast).len();
         let goes_on = |sequence: &&Sequence| sequence.len() > chosen;

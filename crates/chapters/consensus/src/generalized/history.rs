@@ -28,7 +28,7 @@ pub(super) fn common(one: &Sequence, other: &Sequence) -> usize {
 }
 
 impl History {
-    pub fn of(&self, key: &Key) -> Sequence {
+    pub(crate) fn of(&self, key: &Key) -> Sequence {
         self.0.get(key).cloned().unwrap_or_default()
     }
 
@@ -41,7 +41,7 @@ impl History {
     }
 
     /// Appends `request` to the sequence of `key` unless it is already there. Returns whether it was added.
-    pub fn append(&mut self, key: &Key, request: &Arc<Request>) -> bool {
+    pub(crate) fn append(&mut self, key: &Key, request: &Arc<Request>) -> bool {
         let is_new = !self.contains(key, request);
         if is_new {
             let mut sequence = self.of(key);

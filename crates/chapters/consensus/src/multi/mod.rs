@@ -159,7 +159,7 @@ impl Multi {
         }
     }
 
-    pub fn members(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub(crate) fn members(&self) -> impl Iterator<Item = NodeId> + use<> {
         (self.first..).take(self.servers).map(NodeId::server)
     }
 
@@ -176,7 +176,7 @@ impl Multi {
         self.params.variant == variant
     }
 
-    pub fn prepare_quorum(&self) -> usize {
+    pub(crate) fn prepare_quorum(&self) -> usize {
         if self.params.grid > 0 {
             usize::from(self.params.grid)
         } else {
@@ -184,7 +184,7 @@ impl Multi {
         }
     }
 
-    pub fn accept_quorum(&self) -> usize {
+    pub(crate) fn accept_quorum(&self) -> usize {
         match usize::from(self.params.grid) {
             0 => self.quorum(self.params.accept_quorum),
             length => self.servers / length,
@@ -208,7 +208,7 @@ impl Multi {
     }
 
     /// Encodes a ballot as an integer. Different servers get disjoint sets of numbers.
-    pub fn number(&self, ballot: Ballot) -> u64 {
+    pub(crate) fn number(&self, ballot: Ballot) -> u64 {
         let round = u64::from(ballot.round).saturating_sub(1);
         round * self.servers as u64 + u64::from(self.index_of(ballot.proposer)) + 1
     }

@@ -61,13 +61,13 @@ use learner::Learner;
 use messages::{Msg, Op, Proposal, Ret, Timer};
 use proposer::Proposer;
 
-pub mod acceptor;
+pub(crate) mod acceptor;
 pub mod client;
 mod describe;
 mod explored;
 mod facts;
 mod given;
-pub mod learner;
+pub(crate) mod learner;
 pub mod messages;
 mod model;
 pub mod monitors;
@@ -160,12 +160,12 @@ impl Paxos {
         Self::plays(&self.acceptors, node)
     }
 
-    pub fn majority(&self) -> usize {
+    pub(crate) fn majority(&self) -> usize {
         self.acceptors.len() / 2 + 1
     }
 
     /// Returns the quorum size in use: a majority, except in the variant `QuorumTooSmall`.
-    pub fn quorum(&self) -> usize {
+    pub(crate) fn quorum(&self) -> usize {
         match self.params.variant {
             // Broken: two such quorums need not share a member.
             Variant::QuorumTooSmall => (self.majority() - 1).max(1),
@@ -179,7 +179,7 @@ impl Paxos {
     }
 
     /// Encodes a ballot as the paper's proposal number. Different proposers get disjoint sets of numbers (§2.5).
-    pub fn number(&self, ballot: Ballot) -> u64 {
+    pub(crate) fn number(&self, ballot: Ballot) -> u64 {
         let round = u64::from(ballot.round).saturating_sub(1);
         round * self.proposers.len() as u64 + u64::from(ballot.proposer.number()) + 1
     }

@@ -71,7 +71,8 @@ use lightcone_sim::protocol::{
 use lightcone_sim::{Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
-pub use messages::{Msg, NewView, Prepared, Proposal, Timer, ViewChange};
+pub use messages::{Msg, Prepared, Proposal, Timer};
+pub(crate) use messages::{NewView, ViewChange};
 pub use replica::{Replica, Stable};
 
 /// The number of requests between checkpoints (§4.3).
@@ -129,13 +130,13 @@ impl Pbft {
     }
 
     /// Returns f, the number of Byzantine replicas to tolerate.
-    pub fn faulty(&self) -> usize {
+    pub(crate) fn faulty(&self) -> usize {
         let most = self.servers.saturating_sub(1) / 3;
         usize::from(if self.params.faulty == 0 { most } else { self.params.faulty })
     }
 
     /// Returns the quorum size: all but f replicas, which is 2f + 1 out of 3f + 1.
-    pub fn quorum(&self) -> usize {
+    pub(crate) fn quorum(&self) -> usize {
         usize::from(self.servers) - self.faulty()
     }
 
@@ -144,7 +145,7 @@ impl Pbft {
     }
 
     /// The primary of a view (§4).
-    pub fn primary(&self, view: u64) -> NodeId {
+    pub(crate) fn primary(&self, view: u64) -> NodeId {
         NodeId::server((view % u64::from(self.servers.max(1))) as u16)
     }
 }

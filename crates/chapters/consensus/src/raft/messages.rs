@@ -51,14 +51,14 @@ impl Msg {
 
     /// Returns the sender's current term. `None` for client traffic, and for a PreVote or its approval, whose term may
     /// never start.
-    pub fn sender_term(&self) -> Option<Term> {
+    pub(crate) fn sender_term(&self) -> Option<Term> {
         match self {
             Msg::PreVote(_) | Msg::PreVoteReply(RequestVoteReply { vote_granted: true, .. }) => None,
             _ => self.term(),
         }
     }
 
-    pub fn with_term(&self, term: Term) -> Option<Msg> {
+    pub(crate) fn with_term(&self, term: Term) -> Option<Msg> {
         let mut msg = self.clone();
         let place = match &mut msg {
             Msg::RequestVote(rpc) | Msg::RequestVoteNow(rpc) | Msg::PreVote(rpc) => &mut rpc.term,

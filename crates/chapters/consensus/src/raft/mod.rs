@@ -23,7 +23,7 @@
 //! **committed** once a majority stores it, which also commits all earlier entries (§5.4.2). That is why a leader
 //! starts its term with a no-op entry.
 //!
-//! **Clients** (§8, `client.rs`, and the kit's [`Machine`]) find the leader, number their requests and retry on
+//! **Clients** (§8, `client.rs`, and the shared [`Machine`]) find the leader, number their requests and retry on
 //! timeout. The state machine stores each client's latest number and result, and skips duplicates. Reads go through the
 //! log like writes, which makes them linearizable but costs a round trip.
 //!
@@ -96,11 +96,11 @@ use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 use server::Step;
 
 pub use messages::{
-    Answer, AppendEntries, AppendEntriesReply, Appended, Heartbeat, HeartbeatReply, InstallSnapshot, Msg,
-    Reply, RequestVote, RequestVoteReply, TimeoutNow, Timer,
+    Answer, AppendEntries, AppendEntriesReply, Appended, Heartbeat, Msg, Reply, RequestVote,
+    RequestVoteReply, Timer,
 };
 pub use params::{Params, Variant};
-pub use state::{Client, Lease, Progress, Reads, Role, Server, Stable, State, WaitingRead};
+pub use state::{Client, Lease, Progress, Reads, Role, Server, Stable, State};
 
 #[derive(Clone, Debug)]
 pub struct Raft {

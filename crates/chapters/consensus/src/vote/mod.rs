@@ -191,7 +191,7 @@ impl Vote {
         scenario
     }
 
-    pub fn quorum(&self) -> usize {
+    pub(crate) fn quorum(&self) -> usize {
         usize::from(if self.params.quorum == 0 { self.nodes.servers / 2 + 1 } else { self.params.quorum })
     }
 }

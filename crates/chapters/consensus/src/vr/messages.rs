@@ -27,11 +27,11 @@ pub enum Msg {
 pub struct Restarts(pub Vec<u32>);
 
 impl Restarts {
-    pub fn of(&self, node: NodeId) -> u32 {
+    pub(crate) fn of(&self, node: NodeId) -> u32 {
         self.0.get(usize::from(node.number())).copied().unwrap_or(0)
     }
 
-    pub fn set(&mut self, node: NodeId, restarts: u32) {
+    pub(crate) fn set(&mut self, node: NodeId, restarts: u32) {
         let index = usize::from(node.number());
         if self.0.len() <= index {
             self.0.resize(index + 1, 0);

@@ -63,8 +63,8 @@ use lightcone_sim::protocol::{
 use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
-pub use messages::{Body, Held, Msg, Nonce, Restarts, Timer};
-pub use recovery::Recovering;
+pub use messages::{Body, Held, Msg, Restarts, Timer};
+pub(crate) use recovery::Recovering;
 pub use replica::{Replica, Status};
 
 params! {
@@ -132,7 +132,7 @@ impl Vr {
     }
 
     /// The primary of a view: "the primary is chosen round-robin" (§4).
-    pub fn primary(&self, view: u64) -> NodeId {
+    pub(crate) fn primary(&self, view: u64) -> NodeId {
         NodeId::server((view % self.servers.max(1) as u64) as u16)
     }
 

@@ -40,7 +40,7 @@ pub struct Replica {
 }
 
 impl Replica {
-    pub fn is_primary(&self) -> bool {
+    pub(crate) fn is_primary(&self) -> bool {
         self.is_own && self.status == Status::Normal
     }
 }

@@ -64,7 +64,7 @@ use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use client::Client;
 pub use leader::{LeaderState, Phase};
-pub use messages::{Answer, ClientRequest, Held, Msg, Syncing, Timer};
+pub use messages::{Answer, Held, Msg, Timer};
 pub use op::Op;
 pub use server::{Role, Server, Stable};
 

@@ -318,7 +318,7 @@ impl Abd {
         register::usual_scenario(Self::NAME, nodes, 3)
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut cut = Self::scenario(None);
         let groups = vec![vec![NodeId::server(0)], vec![NodeId::server(1), NodeId::server(2)]];
         cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });

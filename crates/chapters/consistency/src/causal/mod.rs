@@ -95,7 +95,7 @@ pub struct Write {
 
 impl Write {
     /// Returns the sort key that orders writes identically on all replicas.
-    pub fn version(&self) -> (u64, WriteId) {
+    pub(crate) fn version(&self) -> (u64, WriteId) {
         (self.time, self.id)
     }
 }
@@ -132,11 +132,11 @@ pub struct Applied {
 }
 
 impl Applied {
-    pub fn has(&self, id: WriteId) -> bool {
+    pub(crate) fn has(&self, id: WriteId) -> bool {
         self.all.knows(id) || self.beyond.contains(&id)
     }
 
-    pub fn lacks<'a>(&self, context: &'a Context) -> Option<(&'a WriteId, &'a EcoString)> {
+    pub(crate) fn lacks<'a>(&self, context: &'a Context) -> Option<(&'a WriteId, &'a EcoString)> {
         context.iter().find(|(id, _)| !self.has(**id))
     }
 

@@ -31,12 +31,12 @@ pub struct Place {
 }
 
 impl Place {
-    pub fn of(key: &str, servers: usize) -> Place {
+    pub(crate) fn of(key: &str, servers: usize) -> Place {
         let range = ring(key, servers).next().unwrap_or(NodeId::server(0));
         Place { range, depth: DEPTH, number: Digest::default().text(key).0 % CHILDREN.pow(DEPTH.into()) }
     }
 
-    pub fn is_leaf(self) -> bool {
+    pub(crate) fn is_leaf(self) -> bool {
         self.depth == DEPTH
     }
 
@@ -54,7 +54,7 @@ impl Place {
 pub struct Trees(Map<Place, Digest>);
 
 impl Trees {
-    pub fn of(store: &Map<EcoString, Written>, servers: usize) -> Trees {
+    pub(crate) fn of(store: &Map<EcoString, Written>, servers: usize) -> Trees {
         let mut hashes: Map<Place, Digest> = Map::new();
         for (key, Written { stamp: Stamp(time, _), value }) in store {
             let hash = hashes.or_default(Place::of(key, servers));
@@ -80,7 +80,7 @@ impl Trees {
     }
 
     /// The roots of the ranges that both of these servers keep.
-    pub fn roots(&self, one: NodeId, other: NodeId, n: u16, servers: usize) -> Vec<(Place, Digest)> {
+    pub(crate) fn roots(&self, one: NodeId, other: NodeId, n: u16, servers: usize) -> Vec<(Place, Digest)> {
         let count = servers as u16;
         let keeps = |range: u16, node: NodeId| (node.number() + count - range) % count < n;
         let common = (0..count).filter(|&range| keeps(range, one) && keeps(range, other));
@@ -90,7 +90,7 @@ impl Trees {
 
     /// Compares another server's hashes with ours. Returns a pair: our hashes for the children of each inner node that
     /// differs, and the leaves that differ.
-    pub fn differences(&self, theirs: &[(Place, Digest)]) -> (Vec<(Place, Digest)>, Vec<Place>) {
+    pub(crate) fn differences(&self, theirs: &[(Place, Digest)]) -> (Vec<(Place, Digest)>, Vec<Place>) {
         let differ =
             theirs.iter().filter(|(place, hash)| self.hash(*place) != *hash).map(|(place, _)| *place);
         let (leaves, others): (Vec<Place>, Vec<Place>) = differ.partition(|place| place.is_leaf());

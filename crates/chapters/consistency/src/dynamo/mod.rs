@@ -45,7 +45,7 @@ mod describe;
 mod examples;
 mod facts;
 mod illustration;
-pub mod merkle;
+pub(crate) mod merkle;
 pub mod monitors;
 pub mod replica;
 

@@ -208,7 +208,7 @@ impl Hat {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let cut = |guarantee: &str| {
             let mut cut = Self::scenario(None);
             cut.params.insert("guarantee".to_owned(), guarantee.into());

@@ -29,12 +29,12 @@ pub struct Version {
 
 impl Disk {
     /// Returns the version of `key` that was current after commit number `commits`.
-    pub fn as_of(&self, key: &Key, commits: u32) -> Option<&Version> {
+    pub(crate) fn as_of(&self, key: &Key, commits: u32) -> Option<&Version> {
         self.items.get(key)?.iter().rfind(|version| version.commit <= commits)
     }
 
     /// Returns the latest committed value of each key.
-    pub fn now(&self) -> impl Iterator<Item = (&Key, &Value)> {
+    pub(crate) fn now(&self) -> impl Iterator<Item = (&Key, &Value)> {
         self.items.iter().filter_map(|(key, versions)| Some((key, &versions.last()?.value)))
     }
 

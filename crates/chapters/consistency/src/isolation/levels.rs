@@ -71,7 +71,7 @@ pub struct LockRequest {
 
 impl Level {
     /// Returns the lock that a request needs, or `None` for commit and abort.
-    pub fn needs(self, request: &Request) -> Option<LockRequest> {
+    pub(crate) fn needs(self, request: &Request) -> Option<LockRequest> {
         let (items, mode, duration) = match request {
             Request::Read(ReadMode::LookingBack, items) => (items.clone(), Mode::Read, Duration::None),
             Request::Read(ReadMode::ForUpdate, items) => (items.clone(), Mode::Write, self.writes()),
@@ -96,7 +96,7 @@ impl Level {
     }
 
     /// The duration of read locks on predicates.
-    pub fn predicates(self) -> Duration {
+    pub(crate) fn predicates(self) -> Duration {
         match self {
             Level::Degree0 | Level::ReadUncommitted | Level::SnapshotIsolation => Duration::None,
             Level::ReadCommitted | Level::CursorStability | Level::RepeatableRead => Duration::Short,
@@ -105,7 +105,7 @@ impl Level {
     }
 
     /// The duration of write locks.
-    pub fn writes(self) -> Duration {
+    pub(crate) fn writes(self) -> Duration {
         match self {
             Level::Degree0 => Duration::Short,
             Level::SnapshotIsolation => Duration::Validated,

@@ -169,7 +169,7 @@ impl Session {
         register::usual_scenario(Self::NAME, nodes, 2)
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let with = |names: &[&str]| {
             let mut scenario = Self::scenario(None);
             for name in names {

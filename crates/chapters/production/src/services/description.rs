@@ -32,7 +32,7 @@ impl Default for Params {
 impl Params {
     /// The default system for this many servers. It always has web servers. With two or more servers it also has a
     /// database, and with three or more a load balancer.
-    pub fn of_size(servers: u16) -> Params {
+    pub(crate) fn of_size(servers: u16) -> Params {
         let work = |ms| json!({ "exponential": { "min": 0, "mean": Ns::ms(ms) } });
         let balancer = json!({ "name": "balancer", "calls": [{ "to": "web" }] });
         let count = servers.saturating_sub(2).max(1);

@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 
 pub use super::description::{CALL, CLASS, TIER};
 
-pub const NAME_LENGTH: usize = 32;
+pub(crate) const NAME_LENGTH: usize = 32;
 const LIST_LENGTH: usize = 32;
 const HOUR: Ns = Ns::s(3_600);
 

@@ -39,7 +39,8 @@ use lightcone_sim::protocol::{
 use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use self::client::Client;
-pub use self::servers::{Database, Memcache};
+pub use self::servers::Database;
+pub(crate) use self::servers::Memcache;
 use crate::captions::role;
 
 params! {

@@ -45,10 +45,11 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
-pub use self::broker::Broker;
-pub use self::controller::Controller;
-pub use self::messages::{Answer, Fetch, Metadata, Msg, Op, Record, Timer};
-pub use self::producer::Producer;
+pub(crate) use self::broker::Broker;
+pub(crate) use self::controller::Controller;
+pub(crate) use self::messages::Metadata;
+pub use self::messages::{Answer, Fetch, Msg, Op, Record, Timer};
+pub(crate) use self::producer::Producer;
 use crate::tally::Ledger;
 
 /// The interval at which a broker sends a heartbeat to the controller and retries its fetch.

@@ -24,7 +24,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 pub use self::cache::Core;
-pub use self::directory::Directory;
+pub(crate) use self::directory::Directory;
 
 mod cache;
 mod directory;
@@ -248,7 +248,7 @@ impl Mesi {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let neighbours = |padding: bool| {
             let mut scenario = Scenario { until: Ns::s(1), ..Self::scenario(None) };
             scenario.params.insert("padding".to_owned(), padding.into());

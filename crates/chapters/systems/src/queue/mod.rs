@@ -39,11 +39,11 @@ use lightcone_sim::scenario::WeightedOp;
 use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 use serde::{Deserialize, Serialize};
 
-pub use self::broker::{Backlog, Broker};
+pub(crate) use self::broker::{Backlog, Broker};
 pub use self::consumer::Consumer;
 pub use self::database::Database;
-pub use self::messages::{DeliveryResult, Id, Message, Msg, Op, Timer};
-pub use self::producer::{Outbox, Producer};
+pub use self::messages::{Id, Message, Msg, Op, Timer};
+pub(crate) use self::producer::{Outbox, Producer};
 use crate::captions::role;
 
 /// The capacity of a queue or a consumer's inbox. Further messages are dropped, and left to the sender to retry.

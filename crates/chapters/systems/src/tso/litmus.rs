@@ -16,13 +16,13 @@ use super::{Op, Params, State, Tso};
 /// Some interleaving of the cores' accesses explains all loaded values, and the final memory (Lamport, 1979).
 pub const SEQUENTIAL: &str = "sequential consistency up to 10 accesses";
 /// The outcome given in `Params::outcome` never occurs.
-pub const OUTCOME: &str = "outcome never occurs";
+pub(crate) const OUTCOME: &str = "outcome never occurs";
 /// The invariants try all interleavings, so they skip runs with more accesses than this.
 pub(super) const ACCESSES_MAX: usize = 10;
 
 /// The litmus programs, indexed by the setting `test`. That setting's description lists their names from the herd
 /// tools.
-pub const TESTS: [&str; 12] = [
+pub(crate) const TESTS: [&str; 12] = [
     "Wx1 Ry|Wy1 Rx",
     "Wx1 F Ry|Wy1 Rx",
     "Wx1 F Ry|Wy1 F Rx",

@@ -382,7 +382,7 @@ impl Tso {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let run = |test: usize| {
             let mut scenario = Scenario { until: Ns::ms(300), ..Self::scenario(None) };
             scenario.workload.ops.clear();

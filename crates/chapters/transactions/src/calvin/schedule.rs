@@ -58,7 +58,7 @@ pub struct Schedule {
 }
 
 /// Returns the keys that a transaction accesses, each mapped to true if it is written.
-pub fn footprint(op: &Op) -> Map<Key, bool> {
+pub(crate) fn footprint(op: &Op) -> Map<Key, bool> {
     let mut all: Map<Key, bool> = Map::new();
     for step in &op.steps {
         match step {
@@ -92,25 +92,25 @@ pub fn obstacle(op: &Op) -> Option<&'static str> {
 impl Schedule {
     /// Records a group's batch at index `index`. Ignores duplicates and out-of-order batches; the server requests
     /// missing ones later.
-    pub fn learn(&mut self, group: u16, index: usize, batch: &Batch) {
+    pub(crate) fn learn(&mut self, group: u16, index: usize, batch: &Batch) {
         let known = self.batches.or_default(group);
         if known.len() == index {
             known.push_back(batch.clone());
         }
     }
 
-    pub fn known(&self, group: u16) -> usize {
+    pub(crate) fn known(&self, group: u16) -> usize {
         self.batches.get(&group).map_or(0, List::len)
     }
 
     /// The last epoch that a group is known to have closed.
-    pub fn closed(&self, group: u16) -> u64 {
+    pub(crate) fn closed(&self, group: u16) -> u64 {
         self.batches.get(&group).and_then(List::last).map_or(0, |batch| batch.epoch)
     }
 
     /// Enqueues the batches of every epoch that all groups have closed, ordered by epoch and then group (§3.1). With
     /// `is_hasty`, enqueues all known batches. Returns true if it enqueued any.
-    pub fn order(&mut self, groups: u16, is_hasty: bool) -> bool {
+    pub(crate) fn order(&mut self, groups: u16, is_hasty: bool) -> bool {
         let closed = (0..groups).map(|group| self.closed(group)).min().unwrap_or(0);
         let mut next: Vec<(u64, u16, Batch)> = Vec::new();
         for group in 0..groups {
@@ -139,7 +139,7 @@ impl Schedule {
         is_any
     }
 
-    pub fn hear(&mut self, call: Call, group: u16, seen: &Seen) {
+    pub(crate) fn hear(&mut self, call: Call, group: u16, seen: &Seen) {
         let waiting = self.queue.iter_mut().find(|waiting| waiting.task.call == call);
         if let Some(waiting) = waiting {
             waiting.reads.insert(group, seen.clone());
@@ -150,7 +150,7 @@ impl Schedule {
 
     /// Returns the queue positions of the transactions that have no conflict on a local key with any earlier one
     /// (§3.2). These can run concurrently.
-    pub fn free(&self, is_mine: impl Fn(&Key) -> bool) -> Vec<usize> {
+    pub(crate) fn free(&self, is_mine: impl Fn(&Key) -> bool) -> Vec<usize> {
         let (mut read, mut written): (Set<Key>, Set<Key>) = (Set::default(), Set::default());
         let mut free = Vec::new();
         for (index, waiting) in self.queue.iter().enumerate() {

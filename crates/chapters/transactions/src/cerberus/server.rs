@@ -19,7 +19,7 @@ use crate::groups::machine::{self, Serves};
 pub type Vector = VersionVector<u16>;
 
 /// The group that keeps the vectors. The others are stores.
-pub const KEEPER: u16 = 0;
+pub(crate) const KEEPER: u16 = 0;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Question {

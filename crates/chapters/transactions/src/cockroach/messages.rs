@@ -73,7 +73,7 @@ pub enum Answer {
 
 impl Question {
     /// Returns the timestamp by which this request advances the receiver's clock.
-    pub fn timestamp(&self) -> Option<Hybrid> {
+    pub(crate) fn timestamp(&self) -> Option<Hybrid> {
         match self {
             Question::Read(_, at, ..) | Question::Write { at, .. } | Question::Refresh(_, _, at) => Some(*at),
             Question::End(fate) | Question::Resolve(fate) => fate.timestamp(),
@@ -83,7 +83,7 @@ impl Question {
 }
 
 impl Fate {
-    pub fn timestamp(&self) -> Option<Hybrid> {
+    pub(crate) fn timestamp(&self) -> Option<Hybrid> {
         match self {
             Fate::Committed(at) => Some(*at),
             Fate::Aborted(_) => None,
@@ -125,7 +125,7 @@ impl fmt::Display for Entry {
 }
 
 impl Entry {
-    pub fn txn(&self) -> Option<Txn> {
+    pub(crate) fn txn(&self) -> Option<Txn> {
         match self {
             Entry::Write(intents) => intents.values().next().map(|intent| intent.txn),
             Entry::Record(txn, _) | Entry::Resolve(txn, _) => Some(*txn),

@@ -74,7 +74,7 @@ impl Store {
         }
     }
 
-    pub fn intent(&self, items: &Items, until: Hybrid, txn: Txn) -> Option<&Intent> {
+    pub(crate) fn intent(&self, items: &Items, until: Hybrid, txn: Txn) -> Option<&Intent> {
         let mut intents = self.intents.iter().filter(|(key, _)| items.has(key)).map(|(_, intent)| intent);
         intents.find(|intent| intent.txn != txn && intent.at <= until)
     }

@@ -25,11 +25,11 @@ pub struct Call {
 
 impl Call {
     /// Returns the id for messages about a transaction as a whole, such as those between groups.
-    pub fn about(txn: Txn) -> Call {
+    pub(crate) fn about(txn: Txn) -> Call {
         Call { client: txn.client, txn: txn.number, round: 0, part: 0 }
     }
 
-    pub fn txn(&self) -> Txn {
+    pub(crate) fn txn(&self) -> Txn {
         Txn { client: self.client, number: self.txn }
     }
 }
@@ -47,11 +47,11 @@ pub struct Leaders {
 }
 
 impl Leaders {
-    pub fn of(&self, group: u16, groups: &Groups) -> NodeId {
+    pub(crate) fn of(&self, group: u16, groups: &Groups) -> NodeId {
         self.by_group.get(&group).copied().unwrap_or_else(|| groups.first_leader(group))
     }
 
-    pub fn learn(&mut self, leader: NodeId, groups: &Groups) {
+    pub(crate) fn learn(&mut self, leader: NodeId, groups: &Groups) {
         self.by_group.insert(groups.of(leader), leader);
         self.rotations.remove(&groups.of(leader));
     }
@@ -92,7 +92,7 @@ impl<Q: Clone> Round<Q> {
     }
 
     /// Returns the group that a request went to, if the request is still pending in this round.
-    pub fn group(&self, call: &Call) -> Option<u16> {
+    pub(crate) fn group(&self, call: &Call) -> Option<u16> {
         let (group, _) = self.waiting.get(&call.part).filter(|_| call.round == self.number)?;
         Some(*group)
     }

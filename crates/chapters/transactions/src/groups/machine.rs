@@ -91,8 +91,13 @@ impl<I, A: Clone> Server<I, A> {
         server
     }
 
-    pub fn on_message<P, Q>(&mut self, protocol: &P, from: NodeId, msg: &GroupMsg<Q, A>, ctx: &mut Ctx<'_, P>)
-    where
+    pub(crate) fn on_message<P, Q>(
+        &mut self,
+        protocol: &P,
+        from: NodeId,
+        msg: &GroupMsg<Q, A>,
+        ctx: &mut Ctx<'_, P>,
+    ) where
         P: Serves<Q, A, Items = I>,
         I: Clone + Default + PartialEq,
         Q: Clone + Display + Hash + Send + Sync + 'static,
@@ -121,7 +126,7 @@ impl<I, A: Clone> Server<I, A> {
         self.execute(protocol, tell, ctx);
     }
 
-    pub fn on_timer<P, Q>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>)
+    pub(crate) fn on_timer<P, Q>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>)
     where
         P: Serves<Q, A, Items = I>,
         I: Clone + Default + PartialEq,

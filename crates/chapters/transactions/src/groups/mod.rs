@@ -4,10 +4,10 @@
 //! entries while it leads. Multi-Paxos runs unchanged: it persists its state, sends real messages, and is subject to
 //! every fault.
 
-pub mod asking;
+pub(crate) mod asking;
 pub(crate) mod logs;
 pub mod machine;
-pub mod scaffold;
+pub(crate) mod scaffold;
 pub(crate) mod words;
 
 use std::fmt;
@@ -57,20 +57,20 @@ impl Groups {
     }
 
     /// The group of a server.
-    pub fn of(&self, node: NodeId) -> u16 {
+    pub(crate) fn of(&self, node: NodeId) -> u16 {
         node.number() / self.replicas
     }
 
-    pub fn members(&self, group: u16) -> impl Iterator<Item = NodeId> + use<> {
+    pub(crate) fn members(&self, group: u16) -> impl Iterator<Item = NodeId> + use<> {
         (group * self.replicas..).take(usize::from(self.replicas)).map(NodeId::server)
     }
 
     /// Returns a group's initial leader. Its position rotates from group to group, to spread the leaders.
-    pub fn first_leader(&self, group: u16) -> NodeId {
+    pub(crate) fn first_leader(&self, group: u16) -> NodeId {
         NodeId::server(group * self.replicas + group % self.replicas)
     }
 
-    pub fn having(&self, items: &Items) -> Vec<u16> {
+    pub(crate) fn having(&self, items: &Items) -> Vec<u16> {
         match items {
             Items::One(key) => vec![key.shard(self.count())],
             Items::All(_) => (0..self.count()).collect_vec(),
@@ -115,7 +115,7 @@ pub fn scenario(protocol: &str, servers: u16) -> Scenario {
 }
 
 /// All servers of a group learn the same log.
-pub const ONE_LOG: &str = "one log a group";
+pub(crate) const ONE_LOG: &str = "one log a group";
 
 /// Returns the `ONE_LOG` milestone for a server's last chosen entry. Its digest covers all earlier entries.
 pub fn milestone(groups: &Groups, me: NodeId, disk: &multi::Stable) -> Option<Milestone> {
@@ -168,7 +168,7 @@ impl HasLog for Disk {
     }
 }
 
-pub const OPS: &[&str] =
+pub(crate) const OPS: &[&str] =
     &["txn r x, r y, w x -5, w y +5", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
 
 /// One server's Multi-Paxos instance.
@@ -212,7 +212,7 @@ impl Replica {
         replica
     }
 
-    pub fn on_message<P: Grouped>(
+    pub(crate) fn on_message<P: Grouped>(
         &mut self,
         protocol: &P,
         from: NodeId,
@@ -222,7 +222,7 @@ impl Replica {
         self.act(protocol, LogAction::On(Event::Message { from, msg }), ctx);
     }
 
-    pub fn on_timer<P: Grouped>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>) {
+    pub(crate) fn on_timer<P: Grouped>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>) {
         self.act(protocol, LogAction::On(Event::Timer(timer)), ctx);
     }
 
@@ -279,7 +279,7 @@ impl Replica {
     }
 
     /// Whether this server is the group's first leader, and still leads under its original ballot.
-    pub fn is_first(&self, disk: &multi::Stable) -> bool {
+    pub(crate) fn is_first(&self, disk: &multi::Stable) -> bool {
         first_ballot(disk).is_some_and(|ballot| self.leads() == Some(ballot))
     }
 
@@ -299,22 +299,22 @@ impl Replica {
     }
 
     /// Whether this server has been elected but has not yet caught up with the log.
-    pub fn is_taking_office(&self) -> bool {
+    pub(crate) fn is_taking_office(&self) -> bool {
         self.ballot().is_some() && self.leads().is_none()
     }
 
     /// Whether this server leads and its lease lasts for at least `span` more, so that it can serve reads locally.
-    pub fn leads_alone<P: Grouped>(&self, protocol: &P, span: Ns, ctx: &Ctx<'_, P>) -> bool {
+    pub(crate) fn leads_alone<P: Grouped>(&self, protocol: &P, span: Ns, ctx: &Ctx<'_, P>) -> bool {
         let multi::State::Server(server) = &self.paxos else { return false };
         let (me, then) = (ctx.me(), ctx.monotonic() + span);
         self.leads().is_some() && server.reads_by_lease(protocol.groups().log(me), me, then)
     }
 
-    pub fn has_next(&self, disk: &multi::Stable) -> bool {
+    pub(crate) fn has_next(&self, disk: &multi::Stable) -> bool {
         disk.chosen.last_index() > self.reader.taken
     }
 
-    pub fn leader(&self, me: NodeId) -> Option<NodeId> {
+    pub(crate) fn leader(&self, me: NodeId) -> Option<NodeId> {
         match &self.paxos {
             multi::State::Server(server) => match &server.role {
                 Role::Follower { leader } => *leader,

@@ -60,7 +60,7 @@ pub use client::{Client, Phase, Running};
 pub use messages::{Answer, Body, Fate, Lock, Msg, Request, Timer, Timestamp};
 pub use tablet::{Cell, Disk, Write};
 
-pub const ORACLE: NodeId = NodeId::server(0);
+pub(crate) const ORACLE: NodeId = NodeId::server(0);
 
 /// The number of timestamps that the oracle reserves with one disk write (§2.3).
 const RANGE: Timestamp = 100;

@@ -37,13 +37,13 @@ pub struct Write {
 }
 
 impl Cell {
-    pub fn as_of(&self, at: Timestamp) -> Option<&Value> {
+    pub(crate) fn as_of(&self, at: Timestamp) -> Option<&Value> {
         let write = self.write.iter().rev().find(|write| write.commit <= at)?;
         self.data.get(&write.start)
     }
 
     /// Returns a transaction's outcome at this item, or `None` if it is pending or unknown here.
-    pub fn fate(&self, start: Timestamp) -> Option<Fate> {
+    pub(crate) fn fate(&self, start: Timestamp) -> Option<Fate> {
         let write = self.write.iter().rev().find(|write| write.start == start);
         let is_rolled_back = || self.rolled_back.iter().any(|other| *other == start);
         write
@@ -51,7 +51,7 @@ impl Cell {
             .or_else(|| is_rolled_back().then_some(Fate::RolledBack))
     }
 
-    pub fn is_locked_by(&self, start: Timestamp) -> bool {
+    pub(crate) fn is_locked_by(&self, start: Timestamp) -> bool {
         self.lock.as_ref().is_some_and(|lock| lock.start == start)
     }
 }

@@ -168,7 +168,7 @@ impl Saga {
         scenario
     }
 
-    pub fn examples() -> Vec<(&'static str, Scenario)> {
+    pub(crate) fn examples() -> Vec<(&'static str, Scenario)> {
         let mut crash = Self::scenario(None);
         crash.push(Ns::ms(85), Action::Crash { node: COORDINATOR });
         crash.push(Ns::ms(200), Action::Recover { node: COORDINATOR });

@@ -69,7 +69,7 @@ impl Store {
     }
 
     /// Whether a prepared transaction may still write one of `items` at or before `at`.
-    pub fn may_change(&self, items: &Items, at: Timestamp) -> bool {
+    pub(crate) fn may_change(&self, items: &Items, at: Timestamp) -> bool {
         let writes = |prepared: &Prepared| prepared.writes.keys().any(|key| items.has(key));
         self.prepared.values().any(|prepared| prepared.at <= at && writes(prepared))
     }

@@ -29,7 +29,7 @@ pub enum Phase {
 }
 
 impl Phase {
-    pub fn is_final(self) -> bool {
+    pub(crate) fn is_final(self) -> bool {
         matches!(self, Phase::Committed | Phase::Aborted)
     }
 }

@@ -41,7 +41,8 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::{Action, Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
 
 use facts::{ClientIgnoresAnswer, CoordinatorFact, Ground, ParticipantFact};
-pub use messages::{CommitResult, Disk, Msg, OpenTxn, Phase, Run, State, Timer, Txn, Waits};
+pub(crate) use messages::CommitResult;
+pub use messages::{Disk, Msg, OpenTxn, Phase, Run, State, Timer, Txn, Waits};
 
 const PATIENCE: Ns = Ns::s(1);
 

@@ -76,7 +76,7 @@ pub mod messages;
 mod model;
 pub mod monitors;
 mod notation;
-pub mod participant;
+pub(crate) mod participant;
 mod scenarios;
 
 pub const COORDINATOR: NodeId = NodeId::server(0);
@@ -142,7 +142,7 @@ impl TwoPhaseCommit {
         scenarios::default(nodes)
     }
 
-    pub fn participants(&self) -> Set<NodeId> {
+    pub(crate) fn participants(&self) -> Set<NodeId> {
         (0..self.servers).map(NodeId::server).filter(|&node| node != COORDINATOR).collect()
     }
 }

@@ -14,7 +14,6 @@ use lightcone_sim::session::Progress;
 use lightcone_sim::{ProtocolEntry, Scenario};
 
 use self::programs::Checked;
-pub use self::programs::Marking;
 pub use self::score::{PartScore, Score};
 use crate::program::Problem;
 use crate::puzzle::Referee;
@@ -46,7 +45,7 @@ impl Item {
     }
 
     /// The name of the puzzle, if the item is one.
-    pub fn puzzle(&self) -> Option<&str> {
+    pub(crate) fn puzzle(&self) -> Option<&str> {
         if let Subject::Puzzle(name) = &self.subject { Some(name) } else { None }
     }
 }

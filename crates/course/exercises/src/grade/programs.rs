@@ -73,11 +73,6 @@ impl Marking<'_> {
     pub fn check_mut(&mut self) -> &mut Check {
         &mut self.check
     }
-
-    /// See [`Check::progress`].
-    pub fn progress(&self) -> (f64, String) {
-        self.check.progress()
-    }
 }
 
 impl Grader {

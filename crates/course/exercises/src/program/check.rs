@@ -15,7 +15,7 @@ use super::{Case, Cause, Problem, Report, Verdict};
 /// The work budget of a hunt. It counts events, and counts a program's slow steps as several.
 /// `docs/contributing/performance.md` says how long it takes to spend.
 pub const CHECK_WORK: u64 = 1_800_000;
-pub const GRADING_WORK: u64 = CHECK_WORK;
+pub(crate) const GRADING_WORK: u64 = CHECK_WORK;
 
 const IN_THE_HUNT: &str = "With random faults";
 

@@ -19,7 +19,7 @@ use serde::Deserialize;
 
 use self::case::Case;
 pub use self::cause::{Cause, find_cause};
-pub use self::check::{CHECK_WORK, Check, Failed, GRADING_WORK, Outcome};
+pub use self::check::{CHECK_WORK, Check, Failed, Outcome};
 pub use self::evidence::find_evidence;
 use self::parts::Part;
 pub use self::piece::{Piece, PieceRun, PieceState};

@@ -83,7 +83,7 @@ impl Report {
         self.parts.iter_mut().flat_map(|part| &mut part.cases)
     }
 
-    pub fn first_failure(&self) -> Option<&Failed> {
+    pub(crate) fn first_failure(&self) -> Option<&Failed> {
         self.cases().find_map(|case| case.verdict.failure())
     }
 

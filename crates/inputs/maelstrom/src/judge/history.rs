@@ -72,7 +72,7 @@ impl Calls {
     }
 
     /// Returns the invocation and the completion of the operation at index `index`.
-    pub fn entries<'r>(&self, record: &'r Record, index: usize) -> [&'r Entry; 2] {
+    pub(crate) fn entries<'r>(&self, record: &'r Record, index: usize) -> [&'r Entry; 2] {
         [self.history.operations[index].began as usize, self.completions[index]].map(|at| &record.history[at])
     }
 
@@ -83,12 +83,12 @@ impl Calls {
         }
     }
 
-    pub fn node_name<'r>(&self, record: &'r Record, index: usize) -> &'r str {
+    pub(crate) fn node_name<'r>(&self, record: &'r Record, index: usize) -> &'r str {
         self.node(record, index).map_or("a node", |node| record.name(node))
     }
 
     /// Returns the successful operations named `f`, with their indices.
-    pub fn succeeded<'a>(&'a self, f: &'a str) -> impl Iterator<Item = (usize, &'a Operation)> {
+    pub(crate) fn succeeded<'a>(&'a self, f: &'a str) -> impl Iterator<Item = (usize, &'a Operation)> {
         let operations = self.history.operations.iter().enumerate();
         operations.filter(move |(_, operation)| operation.f == f && operation.outcome == OpStatus::Ok)
     }

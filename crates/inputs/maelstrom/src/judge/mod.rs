@@ -15,11 +15,13 @@ mod transactions;
 use lightcone_check::workloads::kafka;
 use lightcone_check::{Budget, Data, Evidence, Model, Question, Verdict};
 
-pub use self::counter::CounterFigures;
+pub(crate) use self::counter::CounterFigures;
 pub use self::history::Calls;
 pub use self::marks::{Mark, MarkResult};
-pub use self::set::{Element, QUANTILES, SetFigures};
-pub use self::stats::{Stats, Tally};
+pub use self::set::Element;
+pub(crate) use self::set::{QUANTILES, SetFigures};
+pub(crate) use self::stats::Stats;
+pub use self::stats::Tally;
 pub use self::transactions::{Bounds, model};
 use crate::numbers;
 use crate::record::{Ending, Problem, Record, Workload};
@@ -49,7 +51,7 @@ pub struct Findings {
 }
 
 impl Findings {
-    pub fn validity(&self, is_lenient: bool) -> Validity {
+    pub(crate) fn validity(&self, is_lenient: bool) -> Validity {
         match (self.failures.is_empty() && (is_lenient || self.stricter.is_empty()), &self.doubt) {
             (false, _) => Validity::Invalid,
             (true, Some(_)) => Validity::Unknown,

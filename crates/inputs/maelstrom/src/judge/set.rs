@@ -12,7 +12,7 @@ use super::{Calls, Figures, Findings, evidence};
 use crate::record::Record;
 
 /// The quantiles of latencies that Maelstrom reports.
-pub const QUANTILES: [f64; 5] = [0.0, 0.5, 0.95, 0.99, 1.0];
+pub(crate) const QUANTILES: [f64; 5] = [0.0, 0.5, 0.95, 0.99, 1.0];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SetFigures {

@@ -53,7 +53,7 @@ impl Stats {
     }
 
     /// The share of operations that succeeded. It is an `f32` to match Maelstrom's precision.
-    pub fn ok_fraction(&self) -> f32 {
+    pub(crate) fn ok_fraction(&self) -> f32 {
         self.per_operation(self.all.ok).unwrap_or(1.0)
     }
 
@@ -61,11 +61,11 @@ impl Stats {
         (self.all.count() > 0).then(|| (count as f64 / self.all.count() as f64) as f32)
     }
 
-    pub fn never_ok(&self) -> impl Iterator<Item = (&'static str, Tally)> {
+    pub(crate) fn never_ok(&self) -> impl Iterator<Item = (&'static str, Tally)> {
         self.by_f.iter().map(|(&f, &tally)| (f, tally)).filter(|&(f, tally)| tally.ok == 0 && f != CRASH)
     }
 
-    pub fn is_available(&self, wanted: Option<Availability>) -> bool {
+    pub(crate) fn is_available(&self, wanted: Option<Availability>) -> bool {
         match wanted {
             None => true,
             Some(Availability::Total) => self.ok_fraction() == 1.0,

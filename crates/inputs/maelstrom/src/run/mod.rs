@@ -28,7 +28,7 @@ use rand::SeedableRng;
 use rand_xoshiro::Xoshiro256PlusPlus as Random;
 
 pub use self::console::Console;
-pub use self::family::Orphans;
+pub(crate) use self::family::Orphans;
 use self::logs::Logs;
 use self::nemesis::{Action, Schedule};
 use self::network::{Network, Packet};

@@ -174,10 +174,6 @@ impl Shape {
         self.class.split(' ').any(|own| classes.iter().any(|class| class.name() == own))
     }
 
-    pub fn remove_class(&mut self, class: Class) {
-        self.class = self.class.split(' ').filter(|&own| own != class.name()).collect::<Vec<_>>().join(" ");
-    }
-
     /// The first class, which says what the shape is.
     pub fn first_class(&self) -> &str {
         first_class(&self.class)

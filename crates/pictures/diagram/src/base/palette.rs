@@ -13,7 +13,7 @@ use lightcone_sim::{NodeId, Session};
 use crate::base::ink::Ink;
 
 /// The number of epoch hues. Later epochs reuse them.
-pub const EPOCHS: u64 = 8;
+pub(crate) const EPOCHS: u64 = 8;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Theme {

@@ -40,7 +40,7 @@ impl Labels {
     }
 
     /// The width that the labels need right of the panel.
-    pub fn width(&self) -> f64 {
+    pub(crate) fn width(&self) -> f64 {
         if let Labels::Beside(_, width) = self { *width } else { 0.0 }
     }
 }
@@ -105,7 +105,7 @@ pub(super) struct Frame<'a> {
 }
 
 impl Frame<'_> {
-    pub fn draw(&self, drawn: &mut PlotLayout, labels: &Labels) {
+    pub(crate) fn draw(&self, drawn: &mut PlotLayout, labels: &Labels) {
         let (left, right) = (drawn.area.0, drawn.area.2);
         let (mut grid, mut free) = (String::new(), f64::INFINITY);
         for (share, value) in self.axis.round_values() {

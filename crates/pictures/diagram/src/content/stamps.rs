@@ -7,7 +7,7 @@ use lightcone_sim::{NodeId, Session};
 use crate::base::view::{Stamps, View};
 
 /// Formats dotted version vectors and interval tree clocks.
-pub fn format_logical_clock(
+pub(crate) fn format_logical_clock(
     session: &dyn Session,
     ghosts: &mut LogicalClocks,
     event: EventId,

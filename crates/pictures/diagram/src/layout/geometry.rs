@@ -177,7 +177,7 @@ pub(crate) struct Line {
 
 impl Line {
     /// Straight pieces that follow the quadratic curve between the line's ends.
-    pub fn bent(self, control: (f64, f64)) -> [Line; 5] {
+    pub(crate) fn bent(self, control: (f64, f64)) -> [Line; 5] {
         let point = |part: f64| {
             let from = Line { to: control, ..self }.point(part);
             Line { from, to: Line { from: control, ..self }.point(part) }.point(part)
@@ -186,7 +186,7 @@ impl Line {
     }
 
     /// The point at the fraction `part` of the line.
-    pub fn point(self, part: f64) -> (f64, f64) {
+    pub(crate) fn point(self, part: f64) -> (f64, f64) {
         (self.from.0 + (self.to.0 - self.from.0) * part, self.from.1 + (self.to.1 - self.from.1) * part)
     }
 }

@@ -98,7 +98,7 @@ pub(crate) struct Break {
 
 impl Axis {
     /// Keeps the marks of at most two breaks within `window`: the longest, if they skip a fifth of its time.
-    pub fn mark_longest_breaks(&mut self, (from, to): (f64, f64)) {
+    pub(crate) fn mark_longest_breaks(&mut self, (from, to): (f64, f64)) {
         let least = self.time_at(to).since(self.time_at(from)).0 / 5;
         let mut within: Vec<&mut Break> =
             self.breaks.iter_mut().filter(|gap| from < gap.to && gap.from < to).collect();
@@ -133,7 +133,7 @@ pub(crate) struct Axis {
 }
 
 impl Axis {
-    pub fn x_on(&self, lane: usize, at: Instant) -> f64 {
+    pub(crate) fn x_on(&self, lane: usize, at: Instant) -> f64 {
         let front = self.front.x(at);
         let Some(line) = self.lines.as_ref().and_then(|lines| lines.get(lane)) else { return front };
         // Use the farthest position on any lane, clamped between this lane's previous and next mark.
@@ -144,40 +144,40 @@ impl Axis {
     }
 
     /// Returns a faster version of `x_of` for ascending instants. `None` on the logical scale.
-    pub fn walk(&self) -> Option<impl FnMut(Instant) -> f64 + '_> {
+    pub(crate) fn walk(&self) -> Option<impl FnMut(Instant) -> f64 + '_> {
         self.is_timed().then(|| self.front.walk())
     }
 
     /// False on the logical scale.
-    pub fn is_timed(&self) -> bool {
+    pub(crate) fn is_timed(&self) -> bool {
         self.lines.is_none()
     }
 
     /// The position of an instant. On the logical scale, the farthest position on any lane.
-    pub fn x_of(&self, at: Instant) -> f64 {
+    pub(crate) fn x_of(&self, at: Instant) -> f64 {
         self.front.x(at)
     }
 
     /// Like `x_of`, but if an instant covers a range of positions, returns the start of that range.
-    pub fn first_x_of(&self, at: Instant) -> f64 {
+    pub(crate) fn first_x_of(&self, at: Instant) -> f64 {
         let next = self.front.points.get(self.front.points.partition_point(|&(point, _)| point < at));
         next.filter(|&&(point, _)| point == at).map_or_else(|| self.x_of(at), |&(_, x)| x)
     }
 
     /// The inverse of `x_of`.
-    pub fn time_at(&self, x: f64) -> Ns {
+    pub(crate) fn time_at(&self, x: f64) -> Ns {
         self.front.time(x)
     }
 
-    pub fn straight(from: f64, px_per_s: f64) -> Axis {
+    pub(crate) fn straight(from: f64, px_per_s: f64) -> Axis {
         Axis { front: Curve::straight(from, px_per_s), lines: None, breaks: Vec::new() }
     }
 
-    pub fn warped(front: Curve, breaks: Vec<Break>) -> Axis {
+    pub(crate) fn warped(front: Curve, breaks: Vec<Break>) -> Axis {
         Axis { front, lines: None, breaks }
     }
 
-    pub fn logical(front: Curve, lines: Vec<Curve>) -> Axis {
+    pub(crate) fn logical(front: Curve, lines: Vec<Curve>) -> Axis {
         Axis { front, lines: Some(lines), breaks: Vec::new() }
     }
 }

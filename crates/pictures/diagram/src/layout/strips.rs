@@ -38,7 +38,7 @@ impl Strip {
     }
 
     /// Two opposite corners of the strip, clipped to a range of the axis.
-    pub fn within(&self, (from, to): (f64, f64)) -> Option<(Place, Place)> {
+    pub(crate) fn within(&self, (from, to): (f64, f64)) -> Option<(Place, Place)> {
         (self.from < to && self.to > from)
             .then(|| (at(self.from.max(from), self.near), at(self.to.min(to), self.far)))
     }

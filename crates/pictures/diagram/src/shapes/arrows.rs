@@ -28,7 +28,7 @@ pub(crate) struct Style<'a> {
 }
 
 impl Style<'_> {
-    pub fn plain(unit: f64) -> Self {
+    pub(crate) fn plain(unit: f64) -> Self {
         Style { more: "", is_strong: false, unit }
     }
 

@@ -5,7 +5,7 @@
 //!
 //! The alternative, wrappers over `BTreeMap` and `BTreeSet`, makes the build take about 1.4 times as long and produce
 //! 1.12 times as much code. Runs execute the same number of instructions, within 2 %. This was measured on the engine,
-//! the explorer, the protocol kit, Raft and Multi-Paxos at `opt-level` 2.
+//! the explorer, the building blocks, Raft and Multi-Paxos at `opt-level` 2.
 
 mod iter;
 mod map;

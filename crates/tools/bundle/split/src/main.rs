@@ -3,6 +3,8 @@
 //!
 //! The output folder gets `main.wasm` for `lightcone-bundle`, `NAME.wasm` for each chunk, files with code that several chunks
 //! use, and `chunks.json`, which lists the files of each chunk.
+//!
+//! This crate is internal to Lightcone: its names can change in any release.
 
 mod merge;
 mod split;

@@ -30,7 +30,7 @@ pub struct WithCodeProps {
 
 /// Shows its children once the topic's protocol is loaded.
 #[component]
-pub fn WithCode(props: &WithCodeProps) -> Html {
+pub(crate) fn WithCode(props: &WithCodeProps) -> Html {
     let is_loaded = use_state_eq(|| None);
     let setter = is_loaded.setter();
     use_effect_with(props.topic, |&topic| {
@@ -47,7 +47,7 @@ pub fn WithCode(props: &WithCodeProps) -> Html {
 }
 
 #[hook]
-pub fn use_question(topic: Topic, seed: u32) -> Result<Rc<Question>, Html> {
+pub(crate) fn use_question(topic: Topic, seed: u32) -> Result<Rc<Question>, Html> {
     let made = use_memo((topic, seed), |_| Question::new(topic, seed.into(), &code::loaded()).map(Rc::new));
     (*made).clone().map_err(|why| html! { <p role="alert">{ why }</p> })
 }
@@ -59,7 +59,7 @@ pub struct Props {
 }
 
 #[component]
-pub fn Drilling(Props { topic, step }: &Props) -> Html {
+pub(crate) fn Drilling(Props { topic, step }: &Props) -> Html {
     let topic = *topic;
     // Without a saved drill, a presentation begins with seed 1, so that it asks the same question as the exported
     // slides.

@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 use self::drilling::{Drilling, WithCode};
 use self::round::{Asking, Start};
-pub use self::sheet::QuestionSheet;
+pub(crate) use self::sheet::QuestionSheet;
 use self::topics::Topics;
 use super::PracticeStep;
 use super::exercise::Practising;
@@ -27,7 +27,7 @@ use crate::reader::round::levels;
 use crate::route::{PRACTICE, QUESTION, REVIEW};
 
 /// The endless questions of a practice step.
-pub fn drill(step: PracticeStep) -> Html {
+pub(crate) fn drill(step: PracticeStep) -> Html {
     match step.practice.topic() {
         Some(topic) => html! { <WithCode key={topic.name()} {topic}><Drilling {topic} {step} /></WithCode> },
         None => html! { <Practising ..step /> },

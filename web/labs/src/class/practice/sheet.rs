@@ -35,7 +35,7 @@ pub struct Props {
 }
 
 #[component]
-pub fn QuestionSheet(props: &Props) -> Html {
+pub(crate) fn QuestionSheet(props: &Props) -> Html {
     let Props { question, answers, is_marked, .. } = props;
     let lacking = question.parts.iter().enumerate().find(|(index, _)| answer_at(answers, *index).is_empty());
     let refused = use_state_eq(|| None::<Vec<String>>);
@@ -183,6 +183,6 @@ fn part(props: &Props, index: usize) -> Html {
 }
 
 /// Opens a run in the sandbox, in another tab.
-pub fn run_link(label: &'static str, run: &Document) -> Html {
+pub(crate) fn run_link(label: &'static str, run: &Document) -> Html {
     html! { <a class="button quiet" href={format!("{}#{}", dom::home(), link::fragment(run))} target="_blank" title="Opens in another tab">{ icon(Sign::Eye) }<span>{ label }</span></a> }
 }

@@ -26,7 +26,7 @@ struct Report {
 type Step<'a> = Box<dyn FnOnce(&mut Report) + 'a>;
 
 /// Returns a report for the reader on what was added and what conflicted. If an entry is damaged, nothing changes.
-pub fn into_storage(theirs: Snapshot) -> Result<String, String> {
+pub(crate) fn into_storage(theirs: Snapshot) -> Result<String, String> {
     let theirs = with_our_exercise_ids(theirs);
     let read = |(key, text)| step(key, text).map_err(|error| format!("is damaged: {}: {error}", key.short()));
     let steps =

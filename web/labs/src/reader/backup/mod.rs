@@ -36,7 +36,7 @@ pub type Restored = Result<String, String>;
 
 /// Forgets the student, and a lecturer's texts, each only if the reader confirms it. Returns whether the student is
 /// forgotten.
-pub fn close_and_forget() -> bool {
+pub(crate) fn close_and_forget() -> bool {
     if !gloo::dialogs::confirm(FORGET_STUDENT) {
         return false;
     }
@@ -49,7 +49,7 @@ pub fn close_and_forget() -> bool {
 }
 
 /// Brings back the work that [`storage::forget`] returned.
-pub fn undo_forgetting(work: &Snapshot) {
+pub(crate) fn undo_forgetting(work: &Snapshot) {
     // One by one, so that a damaged entry costs no other.
     for entry in work.clone() {
         let _ = merge::into_storage([entry].into());
@@ -65,7 +65,7 @@ fn export(_: MouseEvent) {
 }
 
 /// The button that exports a lecturer's texts, if there are any.
-pub fn teaching_button() -> Option<Html> {
+pub(crate) fn teaching_button() -> Option<Html> {
     let onclick = |_| dom::download(AUTHORS_NAME, &file::write(&[Owner::Author]));
     has_teaching().then(|| html! {
         <button type="button" class="button" title="Saves the homework and the lecture that you wrote, with their solutions" {onclick}>
@@ -158,7 +158,7 @@ async fn read(file: &Upload, present: &Progress) -> Result<Snapshot, String> {
 
 /// The URL for continuing in a new tab that does not share this page's storage. A lab from a file is left out of the
 /// URL, because the reader must open that file again.
-pub fn tab_address() -> String {
+pub(crate) fn tab_address() -> String {
     match Place::current() {
         Place::Lab { id, .. } if id == OPENED => dom::base(),
         place => dom::base() + &place.fragment(),
@@ -178,7 +178,7 @@ fn save_button() -> Html {
 
 /// Warns while the browser refuses to store any of the reader's work.
 #[component]
-pub fn Unsaved() -> Html {
+pub(crate) fn Unsaved() -> Html {
     use_storage();
     let words = "This browser does not save your answers: its storage is full or switched off. They last until you leave this page. ";
     let warning = has_unsaved().then(|| html! { <p class="keeping unsaved">{ words }{ save_button() }</p> });
@@ -188,7 +188,7 @@ pub fn Unsaved() -> Html {
 /// Renders a warning if the browser may delete the reader's work, with a button that saves a copy. In another site's
 /// frame, the warning also links to `address` in a new tab.
 #[hook]
-pub fn use_keeping(progress: &UseReducerHandle<Progress>, address: fn() -> String) -> Option<Html> {
+pub(crate) fn use_keeping(progress: &UseReducerHandle<Progress>, address: fn() -> String) -> Option<Html> {
     use_storage();
     let is_at_risk = use_is_at_risk(has_work(progress));
     if has_unsaved() {
@@ -212,7 +212,7 @@ pub struct Props {
 }
 
 #[component]
-pub fn Keeping(props: &Props) -> Html {
+pub(crate) fn Keeping(props: &Props) -> Html {
     let notice = use_keeping(&props.progress, tab_address);
     html! { <div aria-live="polite">{ notice }</div> }
 }

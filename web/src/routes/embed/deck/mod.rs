@@ -29,7 +29,7 @@ use crate::state::actions::Actions;
 const PHONE_HEIGHT_PX: f64 = 640.0;
 
 lazy::chunk! {
-    pub static DECK: embedded_deck(Props) = |props| html! { <Deck ..props.clone() /> };
+    pub(crate) static DECK: embedded_deck(Props) = |props| html! { <Deck ..props.clone() /> };
 }
 
 #[derive(Clone, PartialEq)]

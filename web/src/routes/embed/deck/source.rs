@@ -35,7 +35,7 @@ pub fn slides(
     }
 }
 
-pub fn can_be_edited(opened: &Opened) -> bool {
+pub(crate) fn can_be_edited(opened: &Opened) -> bool {
     !is_recorded(&opened.first.0.scenario)
 }
 

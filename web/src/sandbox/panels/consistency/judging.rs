@@ -13,9 +13,9 @@ use crate::base::dom;
 use crate::state::verdict::SharedHistory;
 
 /// The initial search budget, which takes about 0.1 s.
-pub const FIRST_STEPS: u64 = 100_000;
+pub(crate) const FIRST_STEPS: u64 = 100_000;
 /// The factor by which the budget grows when the user asks for more.
-pub const MORE: u64 = 16;
+pub(crate) const MORE: u64 = 16;
 /// The memory limit of one search.
 const MAX_SEARCH_BYTES: u64 = 400_000_000;
 /// The time between yields to the browser, in ms.
@@ -60,7 +60,7 @@ impl Judgement {
 
 /// Checks a history, and rechecks when any argument changes. Returns the earlier results meanwhile.
 #[hook]
-pub fn use_judging(
+pub(crate) fn use_judging(
     observed: &SharedHistory,
     guesses: &[Guess],
     data: Option<Data>,

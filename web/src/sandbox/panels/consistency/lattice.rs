@@ -42,7 +42,7 @@ pub struct LatticeProps {
 }
 
 #[component]
-pub fn Lattice(props: &LatticeProps) -> Html {
+pub(crate) fn Lattice(props: &LatticeProps) -> Html {
     let pointed = use_state_eq(|| None::<Model>);
     let known = use_memo(props.verdicts.clone(), |verdicts| colours(&without_evidence(verdicts)));
     let node = |known: &ColouredNode| {

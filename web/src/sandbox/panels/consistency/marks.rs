@@ -70,7 +70,7 @@ pub fn label(relation: Relation, key: Option<&str>) -> String {
 }
 
 /// Whether the model's order respects real time, so that its points can be placed on the time axis.
-pub fn respects_real_time(model: Model) -> bool {
+pub(crate) fn respects_real_time(model: Model) -> bool {
     matches!(model, Model::Linearizable | Model::StrictSerializable | Model::StrongSnapshotIsolation)
 }
 

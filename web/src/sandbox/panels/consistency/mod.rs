@@ -61,7 +61,7 @@ lazy::chunk! {
 
 /// Draws the chosen verdict on the diagram, if there is one.
 #[hook]
-pub fn use_marks(chosen: &Option<verdict::Chosen>) -> Option<DrawMarks> {
+pub(crate) fn use_marks(chosen: &Option<verdict::Chosen>) -> Option<DrawMarks> {
     let draw = use_memo(chosen.clone(), |chosen| {
         let chosen = chosen.clone()?;
         Some(DrawMarks::from(move |(plan, now, window)| {

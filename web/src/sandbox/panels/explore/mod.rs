@@ -21,7 +21,7 @@ use crate::state::run::Run;
 use crate::state::view_state::ViewState;
 
 lazy::chunk! {
-    pub static EXPLORE: explore(ExploreProps) = panel;
+    pub(crate) static EXPLORE: explore(ExploreProps) = panel;
 }
 
 fn panel(props: &ExploreProps) -> Html {
@@ -34,7 +34,7 @@ fn panel(props: &ExploreProps) -> Html {
 
 /// Expands the Explore panel when a link requests a search.
 #[hook]
-pub fn use_written(actions: &Actions, view_state: &ViewState) {
+pub(crate) fn use_written(actions: &Actions, view_state: &ViewState) {
     let actions = actions.clone();
     use_effect_with((view_state.replaced, view_state.written.clone()), move |(_, written)| {
         if written.is_some() {

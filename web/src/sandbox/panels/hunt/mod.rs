@@ -15,7 +15,7 @@ pub use self::block::HUNT_PIECE;
 use crate::base::lazy;
 
 lazy::chunk! {
-    pub static HUNT: hunt(HuntProps) = |props| {
+    pub(crate) static HUNT: hunt(HuntProps) = |props| {
         let key = format!("{} {}", props.number, props.scenario.protocol);
         html! { <panel::Panel {key} ..props.clone() /> }
     };

@@ -27,7 +27,7 @@ use crate::state::run::{fitted, protocol};
 use crate::state::words;
 
 lazy::chunk! {
-    pub static SETUP: setup(SetupProps) = |props| html! { <Setup key={props.number} ..props.clone() /> };
+    pub(crate) static SETUP: setup(SetupProps) = |props| html! { <Setup key={props.number} ..props.clone() /> };
 }
 
 lazy::chunk! {

@@ -24,7 +24,7 @@ pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec
 }
 
 /// Renders a field for each timer that the parameter `stretch` lengthens, to edit its factor.
-pub fn stretched_timers(form: &Form<'_>) -> Html {
+pub(crate) fn stretched_timers(form: &Form<'_>) -> Html {
     let field = |(name, factor): (String, u64)| {
         let label = format!("stretch {name}");
         let scenario = form.scenario.clone();
@@ -44,7 +44,7 @@ pub fn stretched_timers(form: &Form<'_>) -> Html {
 
 /// Renders a field for each parameter that a JavaScript protocol declares by calling `param`. `None` for a compiled
 /// protocol.
-pub fn of_program(form: &Form<'_>) -> Option<Vec<Html>> {
+pub(crate) fn of_program(form: &Form<'_>) -> Option<Vec<Html>> {
     let params = is_program(form.scenario).then_some(&form.scenario.params)?;
     let field = |(name, usual): (&String, &Value)| {
         let value = params.get(VALUES).and_then(|values| values.get(name)).unwrap_or(usual);

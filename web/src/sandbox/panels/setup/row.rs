@@ -170,7 +170,7 @@ pub fn small(text: &str) -> Result<u16, String> {
     whole(text).map(|number| u16::try_from(number).unwrap_or(u16::MAX))
 }
 
-pub fn no_number(text: &str, wanted: &str) -> String {
+pub(crate) fn no_number(text: &str, wanted: &str) -> String {
     format!("“{}” is not {wanted}", text.chars().take(20).collect::<String>())
 }
 

@@ -58,7 +58,7 @@ impl Draft {
         self.base.script.iter().any(|entry| is_first_crash(entry, node))
     }
 
-    pub fn set_down(&mut self, node: NodeId, is_down: bool) {
+    pub(crate) fn set_down(&mut self, node: NodeId, is_down: bool) {
         self.base.script.retain(|entry| !is_first_crash(entry, node));
         if is_down {
             // Rank 1 orders the crash after the node's boot, which is also at time 0.
@@ -72,7 +72,7 @@ impl Draft {
         self.servers().for_each(|node| self.set_down(node, false));
     }
 
-    pub fn remove_server(&mut self) {
+    pub(crate) fn remove_server(&mut self) {
         self.base.nodes -= 1;
         let removed = NodeId::server(self.base.nodes);
         self.base.script.retain(|entry| !entry.action.target().concerns(removed));

@@ -27,7 +27,7 @@ pub struct EditorProps {
 }
 
 #[component]
-pub fn Editor(props: &EditorProps) -> Html {
+pub(crate) fn Editor(props: &EditorProps) -> Html {
     style::adopt_file("start.css");
     let actions = use_actions();
     let original = use_memo((), |()| Draft::quiet(&props.scenario));

@@ -13,7 +13,7 @@ use yew::prelude::*;
 use crate::base::lazy;
 
 lazy::chunk! {
-    pub static START_FROM: start_from(Rc<Scenario>) = |scenario| html! { <editor::Editor scenario={scenario.clone()} /> };
+    pub(crate) static START_FROM: start_from(Rc<Scenario>) = |scenario| html! { <editor::Editor scenario={scenario.clone()} /> };
 }
 
 /// Whether the editor knows the state of this protocol.

@@ -22,7 +22,7 @@ struct StoredDraft {
 
 /// Resumes the draft that began as `original`, and stores each change.
 #[hook]
-pub fn use_draft(actions: &Actions, original: &Draft) -> UseStateHandle<Draft> {
+pub(crate) fn use_draft(actions: &Actions, original: &Draft) -> UseStateHandle<Draft> {
     let key = key(actions, original);
     let document = (original.given != Given::default()).then_some(actions.doc.get().number);
     let draft = use_state(|| {

@@ -12,7 +12,7 @@ use crate::sandbox::panels::start::draft::Draft;
 use crate::state::run::Run;
 
 /// The number of rows shown. A scenario file can give the state of more servers.
-pub const SERVERS_MAX: u16 = 26;
+pub(crate) const SERVERS_MAX: u16 = 26;
 const ENTRIES_SHOWN: u64 = 100;
 
 /// A column: (the field's name in `Given`, the column's heading, the field's name in the server's `View`).

@@ -17,7 +17,7 @@ pub async fn copied(text: &str) -> bool {
 
 /// Copies a PNG. Takes a promise rather than the finished image, because Safari only allows copying within the click
 /// itself.
-pub async fn copy_png(png: &Promise) -> Result<(), JsValue> {
+pub(crate) async fn copy_png(png: &Promise) -> Result<(), JsValue> {
     let clipboard: Clipboard =
         js_sys::Reflect::get(&window().navigator(), &"clipboard".into())?.dyn_into()?;
     let class: Function = js_sys::Reflect::get(&window(), &"ClipboardItem".into())?.dyn_into()?;

@@ -23,7 +23,7 @@ lazy::chunk! {
 }
 
 #[component]
-pub fn Download(props: &CodeProps) -> Html {
+pub(crate) fn Download(props: &CodeProps) -> Html {
     let status = use_state_eq(String::new);
     let onclick = use_callback(props.clone(), {
         let status = status.setter();

@@ -15,7 +15,7 @@ use crate::state::link;
 use crate::state::run::protocol;
 
 #[component]
-pub fn SavePage(props: &ShareProps) -> Html {
+pub(crate) fn SavePage(props: &ShareProps) -> Html {
     let status = use_state_eq(String::new);
     let onclick = {
         let (document, status) = (link::document(&props.doc, &props.view_state), status.setter());
@@ -50,7 +50,7 @@ async fn save(name: &str, fragment: &str) -> Result<(), String> {
 pub const MISSING: &str = "A download failed. Saving the page needs the network once.";
 
 /// The HTML of the whole page, which opens the run in `fragment`.
-pub async fn single_file(title: &str, fragment: &str) -> Result<String, String> {
+pub(crate) async fn single_file(title: &str, fragment: &str) -> Result<String, String> {
     let script = match inline_bundled_script() {
         Some(script) => script,
         None => fetch_bundled_script().await.ok_or(MISSING)?,

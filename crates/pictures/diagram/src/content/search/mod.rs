@@ -25,4 +25,4 @@ mod query;
 
 pub use self::index::{Index, Matches};
 pub use self::motif::{Item, LANES, MAX_ITEMS, Motif};
-pub use self::query::{BadQuery, PATTERN_KEY, Query, Trait};
+pub use self::query::{BadQuery, PATTERN_KEY, Query};

@@ -269,11 +269,11 @@ impl Caption {
         Caption { text, wording, lines, area, leader, is_inside: spot.is_inside, cost: spot.cost }
     }
 
-    pub fn with_air(&self, em: f64) -> Area {
+    pub(crate) fn with_air(&self, em: f64) -> Area {
         self.area.padded(AIR.0 * em, AIR.1 * em)
     }
 
-    pub fn labels_an_arrow_of(&self, text: &Text) -> bool {
+    pub(crate) fn labels_an_arrow_of(&self, text: &Text) -> bool {
         matches!((&self.text.about, &text.owner), (About::Arrow(place), Owner::Arrows(places)) if places.contains(place))
     }
 }

@@ -63,7 +63,7 @@ impl Part {
 
     /// Sets `share` for each mark within the span that is drawn to scale. Marks up to `drawn` are left alone, because
     /// the reader has seen them and they must not move.
-    pub fn share_time(&mut self, trace: &Trace, drawn: Key) {
+    pub(crate) fn share_time(&mut self, trace: &Trace, drawn: Key) {
         let Some((start, end)) = self.scaled_time(trace) else { return };
         let mut before = start.at;
         for mark in self.marks.iter_mut().filter(|mark| start < mark.at && mark.at <= end) {

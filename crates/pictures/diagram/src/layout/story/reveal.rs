@@ -34,7 +34,7 @@ const MAX_RECAP_HEADINGS: usize = 6;
 impl Part {
     /// The playhead's position in this column, in em. Between two marks it starts at `PLAYHEAD_REST_FRACTION` and covers the remaining
     /// distance as time passes. Where time is drawn to scale, it starts at most 2 em after the mark.
-    pub fn playhead(&self, now: Key) -> f64 {
+    pub(crate) fn playhead(&self, now: Key) -> f64 {
         let (past, future) = self.marks.split_at(self.marks.partition_point(|mark| mark.at <= now));
         let Some(next) = future.first() else { return self.to };
         let (since, x) = past.last().map_or((self.after, self.from), |last| (last.at, last.x));

@@ -43,7 +43,7 @@ enum Change {
 impl Part {
     /// Extends this column over `repeat`, the one after it, and makes it narrow. Of the repeat's marks, only the kept
     /// ones remain.
-    pub fn absorb(&mut self, repeat: Part) {
+    pub(crate) fn absorb(&mut self, repeat: Part) {
         self.episodes.end = repeat.episodes.end;
         self.end = repeat.end;
         self.next = repeat.next;
