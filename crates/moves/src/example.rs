@@ -70,7 +70,7 @@ pub(crate) fn narrated(
     if now > Ns::ZERO {
         scenario.until = now;
     }
-    scenario.remarks = remarks.into();
+    scenario.remarks = remarks;
     scenario.confirm_remarks();
     Ok(scenario)
 }

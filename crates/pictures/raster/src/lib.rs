@@ -11,7 +11,6 @@
 //!
 //! This crate is internal to Lightcone: its names can change in any release.
 
-#[cfg(feature = "svg")]
 pub mod film;
 #[cfg(feature = "svg")]
 mod frame_painter;
@@ -26,8 +25,6 @@ mod signature;
 #[cfg(feature = "svg")]
 pub use paint::{PaintError, Painter};
 pub use signature::is_own_file;
-
-#[cfg(feature = "svg")]
 
 /// The bundled TrueType files: the typeface of the pictures, then a fallback with more mathematical signs.
 pub static FONTS: &[&[u8]] = &[

@@ -150,7 +150,7 @@ impl Protocol for Mutex {
     const INFO: Info = Info {
         missing_rule: Variant::missing_rule,
         scenario: Some(Self::scenario),
-        examples: examples,
+        examples,
         opens_with: &["tidy"],
         ops: &["enter"],
         epoch: "request",

@@ -3,8 +3,6 @@ use lightcone_sim::scenario::Latency;
 use lightcone_sim::{Action, NodeId, Ns, Run, Scenario};
 use lightcone_story::{A, B, C, Played, example, play};
 
-#[allow(dead_code, reason = "each file tells its own stories with what they share")]
-
 fn quiet() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(1), ..Chat::scenario(None) };
     scenario.workload.ops.clear();
