@@ -14,7 +14,7 @@ use crate::session::Progress;
 use crate::validate::BadScenario;
 use crate::{Action, NodeId, Ns, Scenario, Session};
 
-/// A type-erased protocol from which new runs can be started. Returned by [`Simulation::blueprint`].
+/// A type-erased protocol from which new runs can be started. Returned by [`Simulation::blueprint`](crate::session::Simulation::blueprint).
 #[derive(Clone, Copy)]
 pub struct Blueprint(pub(crate) &'static Factory);
 
@@ -92,7 +92,7 @@ impl Measured {
         }
     }
 
-    /// See [`Simulation::runaway`].
+    /// See [`Simulation::runaway`](crate::session::Simulation::runaway).
     pub fn runaway(&self) -> Option<Runaway> {
         match &self.run {
             Run::Untraced(run) => run.guard.found,

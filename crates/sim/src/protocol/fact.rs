@@ -1,7 +1,7 @@
 //! Facts: a handler reports each decision once, as a value, and a file beside the handlers puts it into words.
 //!
 //! Facts are not effects: they are not hashed, a crash cannot be placed at one, and the explorer skips them. A traced
-//! run records only the ranks and topics of [headlines](super::headline). Texts are passed as closures, because they
+//! run records only the ranks and topics of [headlines](super::Headline). Texts are passed as closures, because they
 //! are built only when the step is replayed for a reader.
 
 use std::fmt;

@@ -43,7 +43,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     const SUMMARY: &'static str;
     /// The help of the parameters, the scenarios, and the other constants.
     const INFO: Info = Info::NONE;
-    /// Lists which of [`Words`], [`Pictures`], [`Measures`] and [`Forgery`] the protocol implements.
+    /// Lists which of [`Words`](super::Words), [`Pictures`](super::Pictures), [`Measures`](super::Measures) and
+    /// [`Forgery`](super::Forgery) the protocol implements.
     const PARTS: Parts<Self> = Parts::NONE;
 
     /// Builds the protocol, or returns a one-sentence error if the parameters or node counts are invalid.

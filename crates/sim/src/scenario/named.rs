@@ -113,7 +113,7 @@ impl Description {
 
 impl NamedEntries {
     /// Resolves node names in the script, clocks, links and places, and adds those parts to a
-    /// [fitted](ProtocolEntry::fit) scenario. [`NamedEntries::resolve`] calls this first.
+    /// [fitted](crate::protocol::Info::fit) scenario. [`NamedEntries::resolve`] calls this first.
     ///
     /// # Errors
     /// One of these parts is invalid, or a name is unknown.

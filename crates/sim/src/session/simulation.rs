@@ -81,7 +81,7 @@ pub trait Simulation {
         Vec::new()
     }
 
-    /// The words of an event's [headlines](crate::protocol::headline), in their order and with the built-in node names.
+    /// The words of an event's [headlines](crate::protocol::Headline), in their order and with the built-in node names.
     fn phrases(&self, _event: EventId) -> Vec<Phrase> {
         Vec::new()
     }

@@ -1,7 +1,6 @@
 //! Transactions on one store: each phenomenon of the literature happens at exactly those isolation levels at which the literature
 //! says that it can.
 
-#[allow(dead_code, reason = "each file tells its own stories with what they share")]
 use std::collections::BTreeMap;
 
 use lightcone_check::{Data, Model, runs};

@@ -158,7 +158,7 @@ pub struct EntryId(pub u32);
 
 impl EntryId {
     /// Marks a random fault, which has no script entry. Real entries count from 1.
-    pub(crate) const CHANCE: EntryId = EntryId(0);
+    pub const CHANCE: EntryId = EntryId(0);
 
     pub(crate) const fn is_chance(self) -> bool {
         self.0 == 0
