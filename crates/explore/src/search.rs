@@ -43,7 +43,7 @@ pub enum Order {
     /// With a depth limit, a state that is first reached at the limit is not expanded, even if it also has a shorter
     /// path.
     Depth,
-    /// Random walks from an initial state, each of at most [`Limits::depth`] states (by default [`WALK`]). Walks can
+    /// Random walks from an initial state, each of at most [`Limits::depth`] states (by default 1,000). Walks can
     /// find violations, but never prove their absence.
     Random { walks: u64, seed: u64 },
 }

@@ -181,7 +181,7 @@ pub trait Names {
     /// Returns the named protocol's default scenario. `nodes` overrides the number of servers.
     fn scenario(&self, name: &str, nodes: Option<u16>) -> Option<Scenario>;
 
-    /// Updates the fields that depend on the scenario's parameters, as [`ProtocolEntry::fit`] does.
+    /// Updates the fields that depend on the scenario's parameters, as `Info::fit` does.
     fn fit(&self, _scenario: &mut Scenario) {}
 
     /// The protocols with which moves can be played.

@@ -61,7 +61,7 @@ pub struct Tally {
     /// timers.
     pub untimed_runs: u64,
     pub events: u64,
-    /// The extra cost of slow handlers, as an equivalent number of events: see [`Simulation::effort`].
+    /// The extra cost of slow handlers, as an equivalent number of events: see `Simulation::effort`.
     pub effort: u64,
     /// The number of runs that could not be fully judged, by reason.
     pub unjudged: BTreeMap<String, u64>,

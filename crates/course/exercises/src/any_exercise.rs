@@ -46,7 +46,6 @@ impl AnyExercise {
         }
     }
 
-    /// See [`Exercise::shapes`].
     pub fn shapes(&self, is_solved: bool, room: Room) -> Option<(Scene, (f64, f64))> {
         match self {
             AnyExercise::Sketch(exercise) => exercise.shapes(is_solved, room),

@@ -109,7 +109,7 @@ pub fn set(whole: &mut Value, key: &str, value: Value, entry: &ProtocolEntry) ->
     Ok(())
 }
 
-/// Parses a scenario, and derives the settings that follow from its parameters ([`ProtocolEntry::fit`]). These are
+/// Parses a scenario, and derives the settings that follow from its parameters (`Info::fit`). These are
 /// derived before validation, since the script may name nodes that the parameters add.
 pub fn fitted(mut whole: Value, entry: &ProtocolEntry) -> Result<Scenario, String> {
     let mut world = whole.as_object().cloned().unwrap_or_default();

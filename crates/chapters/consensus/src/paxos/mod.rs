@@ -26,8 +26,8 @@
 //! Modules:
 //!
 //! - [`proposer`]: phases 1a and 2a, unique ballots, and retries (§2.2, §2.4);
-//! - [`acceptor`]: phases 1b and 2b, and the state that must be on disk before a reply (§2.2, §2.5);
-//! - [`learner`]: learning the chosen value, also after a restart (§2.3);
+//! - `acceptor`: phases 1b and 2b, and the state that must be on disk before a reply (§2.2, §2.5);
+//! - `learner`: learning the chosen value, also after a restart (§2.3);
 //! - [`client`]: submits a value, and retries with another server on timeout;
 //! - [`monitors`]: checks agreement and validity.
 //!

@@ -23,7 +23,7 @@
 //! **committed** once a majority stores it, which also commits all earlier entries (§5.4.2). That is why a leader
 //! starts its term with a no-op entry.
 //!
-//! **Clients** (§8, `client.rs`, and the shared [`Machine`]) find the leader, number their requests and retry on
+//! **Clients** (§8, `client.rs`, and the shared `Machine`) find the leader, number their requests and retry on
 //! timeout. The state machine stores each client's latest number and result, and skips duplicates. Reads go through the
 //! log like writes, which makes them linearizable but costs a round trip.
 //!

@@ -20,7 +20,7 @@
 //!
 //! - [`coordinator`]: picks replicas and waits for quorums;
 //! - [`replica`]: stores values and hints;
-//! - [`merkle`]: finds the keys in which two servers differ;
+//! - `merkle`: finds the keys in which two servers differ;
 //! - [`monitors`]: checks that no acknowledged write is lost.
 
 use ecow::EcoString;

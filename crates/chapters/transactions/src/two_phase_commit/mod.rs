@@ -42,7 +42,7 @@
 //! forced to disk and acknowledged. The only presumption is that a transaction missing from the coordinator's log was
 //! never committed.
 //!
-//! Start with [`coordinator`] and [`participant`]. See also [`client`], [`messages`] and [`monitors`].
+//! Start with [`coordinator`] and `participant`. See also [`client`], [`messages`] and [`monitors`].
 
 use lightcone_building_blocks::client::Caller;
 use lightcone_building_blocks::commit::{Decision, Op};

@@ -31,7 +31,7 @@ pub struct Element {
 }
 
 impl Element {
-    /// The latencies of elements at the [`QUANTILES`].
+    /// The latencies of elements at the `QUANTILES`.
     pub fn quantiles(elements: &[Element]) -> Option<[u64; 5]> {
         let mut sorted: Vec<u64> = elements.iter().map(|element| element.latency_ms).collect();
         sorted.sort_unstable();

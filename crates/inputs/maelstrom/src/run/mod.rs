@@ -46,7 +46,7 @@ const TICK: Nanos = 20_000_000;
 
 /// Runs one test. It writes `node-logs/` into `folder`, and stops early once `interrupt` is set.
 ///
-/// Kills the nodes and their descendants before returning. Use [`Orphans`] to kill their daemons too.
+/// Kills the nodes and their descendants before returning. Use `Orphans` to kill their daemons too.
 pub fn run(
     options: &Options,
     folder: &Path,
