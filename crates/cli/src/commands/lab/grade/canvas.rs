@@ -47,6 +47,12 @@ pub(super) fn read(sheet: &Sheet, assignment: &str) -> Result<Roster, String> {
     })
 }
 
+/// Whether grading wrote this table. A gradebook that Canvas exports has the row “Points Possible”, which has no id.
+pub(super) fn is_import_file(headings: &[String], rows: &[Vec<String>]) -> bool {
+    headings.split_last().is_some_and(|(_, others)| others == HEADINGS)
+        && rows.iter().all(|row| !row[1].is_empty())
+}
+
 /// Renames a heading that looks like a total, such as `Lab Final Score (900)`, to `Assignment (900)`. Canvas's importer
 /// would drop the column otherwise. It finds the assignment by the id, so the title may change.
 fn import_heading(heading: &str) -> String {

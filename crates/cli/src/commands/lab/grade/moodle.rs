@@ -88,6 +88,27 @@ impl Columns {
     }
 }
 
+/// Whether grading wrote this table, in any language: each row has an identifier, perhaps a name, dates and a mark.
+pub(super) fn is_import_file(headings: &[String], rows: &[Vec<String>]) -> bool {
+    let is_marked = |row: &Vec<String>| match &row[..] {
+        [identifier, between @ .., date, mark] => {
+            read_identifier(identifier).is_some()
+                && between.iter().skip(1).chain([date]).all(|cell| may_be_date(cell))
+                && number(mark).is_some()
+        }
+        _ => false,
+    };
+    let is_english =
+        matches!(headings, [.., date, grade] if date == "Last modified (grade)" && grade == "Grade");
+    (is_english || !rows.is_empty()) && rows.iter().all(is_marked)
+}
+
+/// Splits `Participant 12` into its word and its number.
+fn read_identifier(cell: &str) -> Option<(&str, u64)> {
+    let word = cell.trim_end_matches(|c: char| c.is_ascii_digit());
+    Some((word, cell[word.len()..].parse().ok()?)).filter(|_| !word.is_empty())
+}
+
 /// Finds the grade column without relying on headings: it holds only numbers or blanks, and the next column (the
 /// maximum grade) holds the same number in every row. Returns `None` unless exactly one column fits.
 fn grade_column(sheet: &Sheet) -> Option<usize> {
@@ -153,8 +174,7 @@ pub(super) fn read(sheet: &Sheet, heading: Option<&str>) -> Result<Roster, Strin
 
 fn read_student(sheet: &Sheet, row: &Record, columns: &Columns) -> Result<Student, String> {
     let identifier = row.cell(columns.identifier);
-    let word = identifier.trim_end_matches(|c: char| c.is_ascii_digit());
-    let Some(id) = identifier[word.len()..].parse().ok().filter(|_| !word.is_empty()) else {
+    let Some((word, id)) = read_identifier(identifier) else {
         return Err(format!("line {}: “{identifier}” is no identifier such as “Participant 12”", row.line));
     };
 

@@ -10,6 +10,7 @@ use lightcone_exercises::Grader;
 use super::feedback::{is_feedback, is_zip};
 use super::files::holds_work;
 use super::roster::Roster;
+use super::{canvas, moodle};
 use crate::args::GradeArgs;
 use crate::failure::Failure;
 use crate::files::{Files, holds};
@@ -71,12 +72,16 @@ impl Outputs<'_> {
 
     /// Whether a file is a table of marks, or a file to import. Their last columns depend on the homework.
     fn is_table(&self, old: &[u8]) -> bool {
-        let mut reader = csv::Reader::from_reader(old);
-        let headings: Vec<&str> = reader.headers().into_iter().flatten().collect();
-        let is_to_import = |roster: &Roster| {
-            headings.split_last().is_some_and(|(_, others)| *others == roster.head[0][..roster.mark_column])
+        let reader = csv::ReaderBuilder::new().has_headers(false).from_reader(old);
+        let Ok(rows) = reader.into_deserialize().collect::<Result<Vec<Vec<String>>, _>>() else {
+            return false;
         };
-        headings.starts_with(&TABLE_HEADINGS) || self.roster.is_some_and(is_to_import)
+        let Some((headings, rows)) = rows.split_first() else { return false };
+
+        headings.iter().take(TABLE_HEADINGS.len()).eq(TABLE_HEADINGS)
+            || self.roster.is_some_and(|roster| roster.head[0] == *headings)
+            || canvas::is_import_file(headings, rows)
+            || moodle::is_import_file(headings, rows)
     }
 }
 
