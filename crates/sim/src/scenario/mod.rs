@@ -35,7 +35,7 @@ pub use self::network::{CutRule, Latency, LinkSpec, Network, Reorder, Timing};
 pub use self::place::Place;
 pub use self::workload::fill as fill_op;
 
-/// The format's version. A file or link with a newer one is refused.
+/// The version of a scenario's own fields. A newer one is refused. Links and saved runs have their own versions.
 pub const VERSION: u32 = 1;
 
 /// One intervention in a script.
