@@ -104,7 +104,9 @@ test("a protocol that cannot be fetched is told of, the run stays, and a second 
   assert.deepEqual(await playhead(page), before);
   await shot("chunk-lost");
 
+  const refused = page.waitForEvent("requestfailed", (request) => request.url().endsWith("-run_paxos.wasm"));
   await trouble.getByRole("button", { name: "Try again" }).click();
+  await refused;
   await trouble.waitFor();
   find("run_paxos");
   await trouble.getByRole("button", { name: "Try again" }).click();

@@ -5,7 +5,7 @@ use lightcone_sim::ids::{EntryId, EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::moves::PlayedMove;
 use lightcone_sim::trace::FateKind;
-use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
+use lightcone_sim::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session, sorted};
 
 use crate::model::{CrashInStep, Deed, Fate, Messages, Move, Start, Treatment};
 use crate::play::{Made, Player, Stuck, late_messages, records, timer_deed, timer_words, too_long};
@@ -350,7 +350,7 @@ impl<'a> Demo<'a> {
             match one.exceptions.last_mut().filter(|(other, own)| is_alike(other) && *own == treatment) {
                 Some((other, _)) => {
                     other.to.extend(&only.to);
-                    other.to.sort();
+                    sorted::sort(&mut other.to);
                 }
                 None => one.exceptions.push((only, treatment)),
             }

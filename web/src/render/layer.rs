@@ -9,7 +9,7 @@ use std::rc::Rc;
 use gloo::utils::document;
 use lightcone_diagram::text::with_direction;
 use lightcone_diagram::{Flow, Geometry, Layer as LayerData, LayerKind, Shape};
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{self, Map};
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
@@ -110,7 +110,7 @@ impl Group {
         // Without this index, each added shape would be compared with all old ones.
         let old_keys = LazyCell::new(|| {
             let mut keys: Vec<&str> = before.iter().map(|old| old.key.as_str()).collect();
-            keys.sort();
+            sorted::sort(&mut keys);
             keys
         });
         for shape in shapes.iter() {

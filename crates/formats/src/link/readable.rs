@@ -4,7 +4,7 @@ use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::SKETCH;
 use lightcone_sim::validate::MAX_SERVERS;
-use lightcone_sim::{Ns, ProtocolEntry};
+use lightcone_sim::{Ns, ProtocolEntry, sorted};
 use serde_json::Value;
 
 use super::{BadLink, Document, LATEST_VERSION, Names, is_quiet, moves, quiet, version_of};
@@ -180,7 +180,7 @@ fn pairs(query: &str) -> Result<Vec<(String, String)>, BadLink> {
         })
         .collect::<Result<_, BadLink>>()?;
     let mut keys: Vec<&str> = pairs.iter().map(|(key, _)| key.as_str()).collect();
-    keys.sort();
+    sorted::sort(&mut keys);
     match keys.windows(2).find(|keys| keys[0] == keys[1]) {
         Some(twice) => Err(BadLink::Damaged(format!("this link says `{}` twice", excerpt(twice[0])))),
         None => Ok(pairs),

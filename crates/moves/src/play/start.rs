@@ -3,14 +3,13 @@
 //! Many messages arrive at one time, in the engine's order. A move can act between two of them. The remaining
 //! messages and timers are then [postponed](lightcone_sim::scenario::postpone).
 
-use std::collections::BTreeMap;
-
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::postpone::{ScriptChange, postpone};
 use lightcone_sim::session::PendingItem;
+use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{FateKind, Instant};
-use lightcone_sim::{Ns, Session};
+use lightcone_sim::{Ns, Session, sorted};
 
 use super::{Made, Player, later};
 use crate::model::{Deed, Fate, Messages, Move, Start, receiver};
@@ -36,7 +35,7 @@ impl Player<'_> {
                 let message =
                     |(_, item)| if let PendingItem::Message { id, .. } = item { Some(id) } else { None };
                 self.recent = self.run.due_after(self.now).into_iter().filter_map(message).collect();
-                self.recent.sort();
+                sorted::sort(&mut self.recent);
                 Ok(0)
             }
             // No move can start at time 0, where the nodes boot.
@@ -74,12 +73,12 @@ impl Player<'_> {
     fn go_past(&mut self, which: &Messages) -> Result<MsgId, String> {
         let begun = self.now;
         let mut matching = Vec::new();
-        let mut counts = BTreeMap::new();
+        let mut counts = Map::new();
         let mut seen = 0;
         loop {
             let session = self.session();
             for &id in self.recent[seen..].iter().filter(|&&id| which.describes(session, id)) {
-                let count = counts.entry((id.node, receiver(session, id))).or_insert(0);
+                let count = counts.get_or_insert((id.node, receiver(session, id)), 0);
                 *count += 1;
                 matching.extend(which.nth.is_none_or(|nth| nth == *count).then_some(id));
             }
@@ -87,7 +86,7 @@ impl Player<'_> {
 
             let ends = matching.iter().filter_map(|&id| Some((arrival(session, id)?, id)));
             let mut ends: Vec<(Key, MsgId)> = ends.filter(|&(end, _)| end > begun).collect();
-            ends.sort();
+            sorted::sort(&mut ends);
             let next = self.run.peek();
             if let (Some(&(first, _)), Some(&(last, id))) = (ends.first(), ends.last())
                 && next.is_none_or(|next| first < next)

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_protocols::{all, reference};
 use lightcone_sim::recorded::{is_recorded, is_sketch};
 use lightcone_sim::scenario::demo::Narration;
-use lightcone_sim::{ProtocolEntry, Scenario};
+use lightcone_sim::{ProtocolEntry, Scenario, sorted};
 use yew::prelude::*;
 
 use crate::base::dom;
@@ -113,7 +113,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, pop: &Option<Pop>) -> Htm
         if is_specification(entry) { SPECIFICATIONS_GROUP_LABEL } else { entry.info.chapter }
     };
     let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
-    entries.sort_by_key(|entry| {
+    sorted::sort_by_key(&mut entries, |entry| {
         (is_specification(entry), all().iter().position(|first| first.info.chapter == entry.info.chapter))
     });
     let mut choices: Vec<(AttrValue, AttrValue)> =

@@ -3,6 +3,7 @@
 use lightcone_diagram::groups::{Group, groups};
 use lightcone_diagram::{Flow, Stamps, lane_order};
 use lightcone_sim::NodeId;
+use lightcone_sim::sorted;
 use yew::prelude::*;
 
 use crate::base::dom;
@@ -216,7 +217,7 @@ fn kinds(doc: &OpenDocument) -> Vec<&'static str> {
     let messages = session.trace().messages().take(5_000);
     let mut kinds: Vec<&'static str> =
         messages.filter_map(|(id, _)| session.message(id)).map(|view| view.kind).collect();
-    kinds.sort();
+    sorted::sort(&mut kinds);
     kinds.dedup();
     kinds
 }

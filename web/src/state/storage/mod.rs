@@ -9,11 +9,11 @@ mod forgetting;
 mod list;
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::Reflect;
+use lightcone_sim::sorted::Map;
 use web_sys::Storage;
 use yew::prelude::*;
 
@@ -29,7 +29,7 @@ const UNSAVED_CHANGED: &str = "lightcone-unsaved";
 thread_local! {
     static SITE: String = dom::site_path();
     /// The work that the browser has refused. It lasts as long as the page, so that it can still be exported.
-    static UNSAVED: RefCell<Snapshot> = const { RefCell::new(BTreeMap::new()) };
+    static UNSAVED: RefCell<Snapshot> = const { RefCell::new(Map::new()) };
 }
 
 /// One entry of a store.
@@ -40,7 +40,7 @@ pub struct Key {
     pub name: String,
 }
 
-pub type Snapshot = BTreeMap<Key, String>;
+pub type Snapshot = Map<Key, String>;
 
 impl Area {
     /// `None` if the storage is blocked.

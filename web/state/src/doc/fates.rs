@@ -3,7 +3,7 @@
 use lightcone_moves::{Fate, Gesture};
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::trace::{FateKind, MessageRecord};
-use lightcone_sim::{Action, Ns};
+use lightcone_sim::{Action, Ns, sorted};
 
 use crate::doc::{Intervention, OpenDocument};
 
@@ -26,7 +26,7 @@ impl OpenDocument {
         let waits = |it: &MessageRecord| is_late(it) && it.is_under_way(self.now.instant());
         let mut late: Vec<MsgId> =
             held.filter(|&id| session.trace().message(id).is_some_and(waits)).collect();
-        late.sort();
+        sorted::sort(&mut late);
         late.dedup();
         late
     }

@@ -3,7 +3,7 @@
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::PendingItem;
-use lightcone_sim::sorted::Set;
+use lightcone_sim::sorted::{self, Set};
 use lightcone_sim::trace::{Cause, FateKind, Instant, MessageRecord, Trace};
 use lightcone_sim::{NodeId, Ns, Session};
 
@@ -75,7 +75,7 @@ pub(crate) fn flights(session: &dyn Session, view: &View, now: Key) -> Vec<Fligh
         })
     };
     let mut flights: Vec<Flight> = ids.iter().filter_map(flight).collect();
-    flights.sort_by_key(|flight| flight.id);
+    sorted::sort_by_key(&mut flights, |flight| flight.id);
     flights
 }
 

@@ -1,7 +1,6 @@
 //! Groups nodes by name or location: `web-1` and `web-2` form `web`. A group can share one lane.
 
-use std::collections::BTreeMap;
-
+use lightcone_sim::sorted::Map;
 use lightcone_sim::{NodeId, Scenario};
 
 use crate::content::names::name_of;
@@ -38,9 +37,9 @@ pub(crate) fn named_alike(scenario: &Scenario) -> Vec<Group> {
             None => (node, Vec::new()),
         })
         .collect();
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut counts: Map<&str, usize> = Map::new();
     for stem in all.iter().flat_map(|(_, stems)| stems) {
-        *counts.entry(*stem).or_default() += 1;
+        *counts.or_default(*stem) += 1;
     }
     let mut groups: Vec<Group> = Vec::new();
     for (node, stems) in &all {

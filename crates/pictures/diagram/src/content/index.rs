@@ -1,6 +1,7 @@
 //! An index of a whole run, built once for the overview.
 
 use lightcone_sim::ids::EventId;
+use lightcone_sim::sorted;
 use lightcone_sim::trace::{EventKind, FateKind, Instant, Trace};
 
 /// A node's crash, amnesia, pause, recovery or resumption.
@@ -28,7 +29,7 @@ impl Index {
             let all = line.messages.iter().chain(line.copies.iter().map(|(_, copy)| copy));
             let mut lost: Vec<Instant> =
                 all.filter(|message| is_lost(message.fate.kind)).map(|message| message.sent).collect();
-            lost.sort();
+            sorted::sort(&mut lost);
             index.lost.push(lost);
             let events = line.events.iter().zip(1..).filter(|(event, _)| {
                 matches!(

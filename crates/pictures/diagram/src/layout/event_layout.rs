@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_sim::ids::MsgId;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{self, Map};
 use lightcone_sim::trace::{FateKind, Instant, MessageRecord, Trace};
 use lightcone_sim::{Ns, Session};
 
@@ -184,7 +184,7 @@ impl EventLayout {
             .filter(lost)
             .map(|arrow| arrow.wait.map_or(arrow.over, |wait| wait.1))
             .collect();
-        event_layout.lost.sort();
+        sorted::sort(&mut event_layout.lost);
         event_layout.measure(trace);
         event_layout.cut_into_chunks();
         event_layout

@@ -190,7 +190,7 @@ impl<'a> Framing<'a> {
         let records =
             || focus.messages.iter().filter_map(|&id| trace.message(id)).filter(|record| !record.is_held());
         let mut flights: Vec<u64> = records().map(|record| record.natural.0.since(record.sent.0).0).collect();
-        flights.sort();
+        sorted::sort(&mut flights);
         let natural = (USUAL / natural_zoom(session)) as u64;
         let usual = match flights.get(flights.len() * 4 / 5) {
             Some(&flight) => flight.clamp(natural / 8, natural.saturating_mul(64)),

@@ -2,7 +2,7 @@
 
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::scenario::Timing;
-use lightcone_sim::{NodeId, Session};
+use lightcone_sim::{NodeId, Session, sorted};
 
 use crate::base::view::{Labels, Space, Stamps, View};
 use crate::content::stamps;
@@ -101,7 +101,7 @@ pub(crate) fn natural_zoom(session: &dyn Session) -> f64 {
         let pairs = nodes.iter().flat_map(|&one| nodes.iter().map(move |&other| (one, other)));
         spans.iter_mut().zip(pairs).for_each(|(span, (one, other))| *span += network.apart(one, other).0);
     }
-    spans.sort();
+    sorted::sort(&mut spans);
     USUAL / spans[spans.len() / 2].max(1) as f64
 }
 

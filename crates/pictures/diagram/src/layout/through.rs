@@ -2,7 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::trace::Instant;
-use lightcone_sim::{NodeId, Session};
+use lightcone_sim::{NodeId, Session, sorted};
 
 use crate::base::place::at;
 use crate::base::scene::Target;
@@ -78,7 +78,7 @@ pub(crate) fn throughs(
             known[lane].push(sources);
         }
     }
-    found.sort_by(|one, other| one.shaft.from.along.total_cmp(&other.shaft.from.along));
+    sorted::sort_by(&mut found, |one, other| one.shaft.from.along < other.shaft.from.along);
     found
 }
 

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use lightcone_sim::Session;
-use lightcone_sim::sorted::Set;
+use lightcone_sim::sorted::{self, Set};
 
 /// Words from the headings of earlier releases, which saved subjects may still quote, each with its current wording.
 /// `#` matches a digit, and `@` the name of a server that the current heading omits. If two rows match overlapping
@@ -119,7 +119,7 @@ impl QuotedCalls {
         let forms: Set<_> = session.trace().ops().filter_map(|call| form(call.id)).collect();
 
         let mut forms: Vec<_> = forms.into_iter().collect();
-        forms.sort_by_key(|(words, _)| Reverse(words.len()));
+        sorted::sort_by_key(&mut forms, |(words, _)| Reverse(words.len()));
         QuotedCalls { forms }
     }
 

@@ -1,11 +1,9 @@
 //! Traces a call through the messages tagged with its id, and finds its queueing and service time at each server.
 
-use std::collections::BTreeMap;
-
 use lightcone_sim::Ns;
 use lightcone_sim::ids::{EventId, MsgId, OpId};
 use lightcone_sim::protocol::numbers::Served;
-use lightcone_sim::sorted::{self, Set};
+use lightcone_sim::sorted::{self, Map, Set};
 
 use crate::content::focus::search::Search;
 
@@ -28,11 +26,11 @@ pub(crate) struct Stay {
 
 impl Search<'_> {
     /// The messages tagged with each of `calls`, over the whole run.
-    pub fn paths(&self, calls: &Set<OpId>) -> BTreeMap<OpId, Vec<MsgId>> {
-        let mut paths: BTreeMap<OpId, Vec<MsgId>> = BTreeMap::new();
+    pub fn paths(&self, calls: &Set<OpId>) -> Map<OpId, Vec<MsgId>> {
+        let mut paths: Map<OpId, Vec<MsgId>> = Map::new();
         for (id, _) in self.trace.messages() {
             if let Some(call) = self.session.simulation().call_of(id).filter(|call| calls.contains(call)) {
-                paths.entry(call).or_default().push(id);
+                paths.or_default(call).push(id);
             }
         }
         paths

@@ -11,7 +11,7 @@ use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::pictures::{Form, Picture};
 use lightcone_sim::story::Story;
-use lightcone_sim::{Ns, Session};
+use lightcone_sim::{Ns, Session, sorted};
 
 use crate::base::ink::Ink;
 use crate::base::view::{Frame, Space, TimeScale, View};
@@ -211,7 +211,7 @@ impl Writer<'_> {
         self.space_out(board, 0);
         for &(length, change) in changes {
             let mut order: Vec<_> = board.parts.iter().map(|part| (part.rank, part.after)).collect();
-            order.sort_unstable();
+            sorted::sort(&mut order);
             for (_, after) in order {
                 if board.length() > length {
                     board.parts.iter_mut().filter(|part| part.after == after).for_each(change);
