@@ -131,7 +131,7 @@ test("a wrong description is refused at its field, and a removed tier takes the 
   assert.match((await wrong())[0], /^workers: “many” is not a whole number from 1 to/);
   assert.equal(await (await field("tiers.1.workers")).getAttribute("aria-invalid"), "true");
   await pick("tiers.1.calls.0.to", "balancer");
-  assert.match((await wrong())[1], /circle.*Nothing has changed\.$/);
+  assert.match((await wrong())[1], /cycle.*Nothing has changed\.$/);
   await shot("load-refused");
   await field("tiers.2.name");
   await push("Remove tier db");
