@@ -4,6 +4,7 @@ use std::io::Write;
 use std::path::Path;
 use std::rc::Rc;
 
+use lightcone_diagram::Flow;
 use lightcone_formats::slides::{Deck, SIZE};
 use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_raster::{FONTS, Painter};
@@ -41,8 +42,8 @@ pub(super) fn draw(
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
     let is_resized = picture.size.is_some_and(|size| size != lightcone_formats::picture::Size::Slide);
-    if is_resized || picture.width.is_some() || picture.flow.is_some() || picture.overview {
-        return Failure::bad("a deck has slides of 16:9. Leave out --size, --width, --flow and --overview");
+    if is_resized || picture.width.is_some() || picture.overview {
+        return Failure::bad("a deck has slides of 16:9. Leave out --size, --width and --overview");
     }
     let (maker, name) =
         (SlideMaker::new(registry, picture.theme, picture.address.as_deref()), &source.scenario);
@@ -65,6 +66,11 @@ pub(super) fn draw(
     let simulation = Simulation::new(crate::source::open(registry, source, streams)?, budget)?;
     simulation.needs(500, 500, "draw it")?;
     let (run, screen) = (simulation.session.as_ref(), screen(&simulation, picture)?);
+    if picture.flow == Some(Flow::TopToBottom) && !(screen.story(run).is_some() && screen.has_rows(run)) {
+        return Failure::bad(
+            "in a deck, time runs down only for a story of up to ten lanes. Leave out --flow",
+        );
+    }
     let pace = if picture.frames { Pace::Steps } else { Pace::Highlights };
     let moments = moments(run, &screen, pace, picture.at.map_or(simulation.end(), Key::end_of));
     if moments.len() > MAX_SLIDES {
@@ -109,6 +115,7 @@ fn refuse_flags_of_runs(source: &SourceArgs, picture: &Picture) -> Result<(), Fa
         ("--view", picture.view.is_some()),
         ("--rule", picture.rule),
         ("--state", picture.state.is_some()),
+        ("--flow", picture.flow.is_some()),
         ("--frames", picture.frames),
         ("--scale", picture.scale.is_some()),
         ("--labels", picture.labels.is_some()),

@@ -232,3 +232,21 @@ fn a_picture_has_the_ink_and_the_light_cone_that_are_asked_for() {
     let wrong = lightcone(&["draw", "#raft?until=300ms", "-o", "-", "--light-cone", "C:400"]);
     assert!(wrong.code == 2 && wrong.err.contains("C:400"), "{wrong:?}");
 }
+
+#[test]
+fn a_deck_in_rows_reveals_one_picture_and_needs_a_story() {
+    let demo = TempFile::new("rows.moves", "raft\ntitle: Rows\nA times out\nwrite x=1 at A");
+    let deck = TempFile::new("rows.pptx", "");
+    let draw = |source, view| {
+        lightcone(&["draw", source, "--flow", "tb", "--view", view, "--force", "-o", deck.path()])
+    };
+
+    assert_eq!(draw(demo.path(), "story").code, 0);
+    let parts = unzipped(&std::fs::read(deck.path()).unwrap());
+    let slides = slides(&parts);
+    let has = |label| Vec::from_iter(slides[1..].iter().map(|slide| slide.contains(label)));
+    assert_eq!([has("vote? 1"), has("append x=1")], [[true, true], [false, true]]);
+
+    let refused = draw(demo.path(), "space-time");
+    assert!(refused.code == 2 && refused.err.contains("only for a story"), "{refused:?}");
+}

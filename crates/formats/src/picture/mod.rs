@@ -4,6 +4,7 @@
 mod endings;
 mod fit;
 mod fog;
+mod rows;
 mod rule;
 mod screen;
 mod sign;

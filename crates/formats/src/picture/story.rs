@@ -59,6 +59,14 @@ impl Screen {
             telling.from = Key::end_of(Ns(before));
         }
 
+        if self.has_rows(session) {
+            // Rows never squeeze, so many lanes on narrow paper would shrink the type.
+            let rows = self.lay_rows(session, story, telling.from, telling.now, false);
+            if rows.text_px() >= rows.layout.view().text_px - 0.01 {
+                return rows;
+            }
+        }
+
         let mut foot = None;
         if let Some(Question::Why(Subject::Episode(first))) = self.question {
             telling.unfolded = Some(first);

@@ -16,6 +16,7 @@ mod look;
 mod moves;
 mod order;
 mod readable;
+mod rows;
 mod run_decks;
 mod sign;
 mod skipped;

@@ -36,8 +36,7 @@ pub(super) struct Pages<'a> {
 }
 
 impl<'a> Pages<'a> {
-    /// Pages use the slide's whole width and its smallest type, which leaves most space for episodes and state. They
-    /// leave room for the longest text of the `drafts`.
+    /// Pages use the slide's whole width and its smallest type, which leaves most space for episodes and state.
     pub fn new(
         run: &'a dyn Session,
         story: &'a Story,
@@ -45,9 +44,7 @@ impl<'a> Pages<'a> {
         drafts: &[Draft],
         theme: Theme,
     ) -> Pages<'a> {
-        let (width, most) = widened(Slide::default()).room();
-        let height = drafts.iter().map(|draft| draft.slide.room().1).fold(most, f64::min);
-        let screen = for_slide(screen, (width, height), MIN_TEXT_PX);
+        let screen = for_slide(screen, figure_room(drafts), MIN_TEXT_PX);
         Pages { run, story, screen, theme }
     }
 
@@ -230,7 +227,13 @@ fn messages<'a>(shapes: impl Iterator<Item = &'a Shape>) -> Set<Target> {
     shapes.filter_map(|shape| shape.target).filter(|it| matches!(it, Target::Message(_))).collect()
 }
 
-fn widened(mut slide: Slide) -> Slide {
+/// The slide's whole width, and the height that the longest text of the `drafts` leaves.
+pub(super) fn figure_room(drafts: &[Draft]) -> (f64, f64) {
+    let (width, most) = widened(Slide::default()).room();
+    (width, drafts.iter().map(|draft| draft.slide.room().1).fold(most, f64::min))
+}
+
+pub(super) fn widened(mut slide: Slide) -> Slide {
     slide.is_wide = true;
     slide
 }

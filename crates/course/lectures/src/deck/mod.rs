@@ -12,6 +12,7 @@ mod lab;
 mod lab_words;
 mod outcomes;
 mod remarks;
+mod rows;
 mod run;
 mod upright;
 mod words;

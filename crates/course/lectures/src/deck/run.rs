@@ -14,7 +14,7 @@ use lightcone_sim::story::Story as RunStory;
 use super::draft::{Draft, narrowed};
 use super::episodes::Pages;
 use super::fit::{Group, overfull};
-use super::{SlideMaker, outcomes, remarks, words};
+use super::{SlideMaker, outcomes, remarks, rows, words};
 use crate::Story;
 
 /// The most slides of one run.
@@ -173,6 +173,10 @@ impl SlideMaker<'_> {
         screen: &Screen,
         drafts: Vec<Draft>,
     ) -> Vec<Slide> {
+        if screen.has_rows(run) && !self.is_for_phone {
+            return rows::slides(run, story, screen, &drafts, self.theme);
+        }
+
         // A story's picture shows every lane. If a slide cannot hold that, try the diagram of all messages for it,
         // which can hide idle lanes.
         let mut slides = Pages::new(run, story, screen, &drafts, self.theme).slides(&drafts);

@@ -6,6 +6,8 @@ pub(crate) mod calls;
 pub(crate) mod cast;
 pub mod critical;
 pub mod differences;
+pub(crate) mod event_words;
+pub(crate) mod excerpt;
 pub(crate) mod flights;
 pub mod focus;
 pub(crate) mod fold;

@@ -294,6 +294,10 @@ pub(crate) fn stop_at_bands(
         }
     }
     event_layout.arrows = arrows;
+    open_gates(bands, lanes, event_layout);
+}
+
+pub(crate) fn open_gates(bands: &mut [Band], lanes: &Lanes, event_layout: &EventLayout) {
     for band in bands.iter_mut().filter(|band| band.kind.is_partition()) {
         band.gates = band.strips.iter().flat_map(|strip| gates(band, strip, lanes, event_layout)).collect();
     }
@@ -302,7 +306,7 @@ pub(crate) fn stop_at_bands(
 fn gates(band: &Band, strip: &Strip, lanes: &Lanes, event_layout: &EventLayout) -> Vec<Gate> {
     let [(begin, end), _] = band.span(strip, event_layout);
     let gate = |arrow: &Arrow| {
-        let (y0, y1) = (lanes.across_at(arrow.from)?, lanes.across_at(arrow.to)?);
+        let (y0, y1) = (lanes.across_at(arrow.from)? + arrow.lift.0, lanes.across_at(arrow.to)?);
         let meets = |across: f64| at(arrow.x0 + (arrow.x1 - arrow.x0) * (across - y0) / (y1 - y0), across);
         let way = (y0.min(y1) < strip.near && strip.far < y0.max(y1))
             .then(|| [meets(strip.near), meets(strip.far)])?;

@@ -124,6 +124,23 @@ impl Lanes {
         }
     }
 
+    /// Lanes at the given positions, which lie between `from` and `size`.
+    pub fn at(nodes: Nodes, lanes: &[(NodeId, f64)], gap: f64, (from, size): (f64, f64), em: f64) -> Lanes {
+        let position = |node| lanes.iter().find(|(own, _)| *own == node).map(|&(_, across)| across);
+        Lanes {
+            nodes,
+            shown: lanes.iter().map(|&(node, _)| node).collect(),
+            across: nodes.iter().map(position).collect(),
+            rows: (0..nodes.len()).collect(),
+            gap,
+            client_gap: None,
+            clearance: em * 0.75,
+            from,
+            to: size,
+            size,
+        }
+    }
+
     /// In a live view, gives the servers the room that mostly idle clients do not need.
     pub fn with_thin_clients(mut self, trace: &Trace, view: &View) -> Lanes {
         let (thin, before) = (THIN_LANE_EM * view.text_px, self.gap);

@@ -25,6 +25,7 @@ pub(crate) mod pages;
 pub(crate) mod placer;
 pub(crate) mod pulses;
 mod room;
+pub(crate) mod rows;
 pub(crate) mod scale;
 pub(crate) mod shaft;
 mod slots;
@@ -69,6 +70,7 @@ use crate::layout::lanes::Lanes;
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::Numbers;
 use crate::layout::pulses::{Pulse, pulses};
+use crate::layout::rows::RowLayout;
 use crate::layout::shaft::Shaft;
 use crate::layout::story::StoryLayout;
 use crate::layout::strips::{Strip, strips};
@@ -99,6 +101,7 @@ pub struct Layout {
     pub(crate) gutter: f64,
     pub(crate) tail: Tail,
     pub(crate) told: Option<StoryLayout>,
+    pub(crate) rows: Option<Rc<RowLayout>>,
     /// Whether `folds` can be reused for another layout. They cannot if an overview skipped computing them, or if
     /// fitting a focus to the viewport changed them.
     pub(crate) is_folded: bool,
@@ -231,6 +234,7 @@ impl Layout {
             gutter,
             tail: Tail::default(),
             told: None,
+            rows: None,
             is_folded: false,
             index: None,
             cache: RefCell::default(),

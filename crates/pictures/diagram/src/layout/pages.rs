@@ -19,6 +19,9 @@ impl Layout {
     /// diagram. The picture shows their number in its corner. If there are any, a caller that can drop some content
     /// should do so, and lay out again.
     pub fn unplaced(&self, session: &dyn Session, frame: &Frame) -> Vec<String> {
+        if let Some(rows) = &self.rows {
+            return rows.pieces.unplaced.clone();
+        }
         if self.shows_states() && self.view.named_state().is_some_and(|names| !names.is_empty()) {
             return self.tail.folded().into_iter().map(str::to_owned).collect();
         }

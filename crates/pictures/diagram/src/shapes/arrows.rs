@@ -214,10 +214,23 @@ pub(crate) fn under_way(
             .title(format!("{} {outlook}", arrow.id));
     }
 
-    // The tip is an open chevron: a dot would be an event, and a closed head an arrival.
-    let [left, right] = [3.4, -3.4].map(|side| shaft.beside(part, 5.0 * unit, side * unit));
-    let chevron = pen.way().to(left).line(end).line(right);
-    pen.path(format!("{key}d"), format!("in-flight-tip{more}"), chevron)
+    chevron(pen, arrow, (shaft, part), style);
+}
+
+/// Draws the stub of a message that has left, and arrives much later.
+pub(crate) fn leaving(pen: &mut Pen, moment: &Moment<'_>, arrow: &Arrow, stub: Shaft, style: Style<'_>) {
+    let class = classes_with_fate(moment, arrow, "in-flight") + &style.weight();
+    pen.line(arrow.id.to_string(), class, stub.from, stub.to)
+        .hue(arrow.epoch)
+        .target(Target::Message(arrow.id));
+    chevron(pen, arrow, (stub, 1.0), style);
+}
+
+/// The tip of a message in flight is open: a dot would be an event, and a closed head an arrival.
+fn chevron(pen: &mut Pen, arrow: &Arrow, (shaft, part): (Shaft, f64), style: Style<'_>) {
+    let [left, right] = [3.4, -3.4].map(|side| shaft.beside(part, 5.0 * style.unit, side * style.unit));
+    let way = pen.way().to(left).line(shaft.after(part)).line(right);
+    pen.path(format!("{}d", arrow.id), format!("in-flight-tip{}", style.more), way)
         .hue(arrow.epoch)
         .target(Target::Message(arrow.id));
 }

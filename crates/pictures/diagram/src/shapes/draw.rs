@@ -19,11 +19,13 @@ use crate::layout::Layout;
 use crate::layout::cache::LayerInputs;
 use crate::layout::geometry::Area;
 use crate::layout::measures::CHUNK;
+use crate::layout::rows::RowLayout;
 use crate::layout::shaft::Shaft;
 use crate::layout::story::states::StateColumnLayout;
 use crate::shapes::annotations::{Depth, PresentLine};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
+use crate::shapes::rows::{RowPainter, feet};
 use crate::shapes::{
     arrows, axis, bands, clocks, cones, cut_lines, describe, edges, fog, heads, intervals, last_event,
     lengths, marks, ops, state, states, story, through, worldlines,
@@ -46,6 +48,10 @@ impl Layout {
 
     /// Draws the part of the run that is visible in `frame`.
     pub fn scene(&self, session: &dyn Session, frame: &Frame) -> Scene {
+        if let Some(rows) = &self.rows {
+            return (rows.draw)(self, rows, session, frame);
+        }
+
         let related = self.related(session, frame.selected);
         let moment = Moment { related: related.as_deref(), ..self.moment(session, frame.now) };
         let window = frame.window.unwrap_or((0.0, self.event_layout.length));
@@ -71,14 +77,45 @@ impl Layout {
         });
         let mut heads = painter.layers;
         heads.extend(self.state_of(session, frame));
+        self.scene_of(&moment, heads, layers)
+    }
+
+    pub(crate) fn scene_of_rows(&self, rows: &RowLayout, session: &dyn Session, frame: &Frame) -> Scene {
+        let moment = self.moment(session, frame.now);
+        let window = frame.window.unwrap_or((0.0, self.event_layout.length));
+        let [mut body, mut heads] = [(); 2].map(|()| Painter {
+            layout: self,
+            moment: &moment,
+            frame,
+            window,
+            layers: Vec::new(),
+            words: Vec::new(),
+        });
+        body.rows(&RowPainter { layout: self, rows, moment: &moment });
+        heads.now(LayerKind::Heads.name(), &|pen| {
+            feet::names(pen, self, session);
+            heads::hidden_lanes(pen, self, session);
+            heads::left_out(pen, self, &rows.pieces.unplaced);
+        });
+
+        if let Some(mut tail) = self.state_of(session, frame) {
+            let mut pen = Pen::new(self.view.flow);
+            feet::draw(&mut pen, self, &rows.feet, session, frame.now);
+            Rc::make_mut(&mut tail.shapes).extend(pen.shapes);
+            heads.layers.push(tail);
+        }
+        self.scene_of(&moment, heads.layers, body.layers)
+    }
+
+    fn scene_of(&self, moment: &Moment<'_>, heads: Vec<Layer>, layers: Vec<Layer>) -> Scene {
         let (width, height) = self.view.flow.xy(at(self.event_layout.length, self.lanes.size));
         Scene {
             width: width.ceil(),
             height: height.ceil(),
             gutter: self.gutter,
             flow: self.view.flow,
-            title: describe::title(session),
-            desc: describe::desc(&moment, self),
+            title: describe::title(moment.session),
+            desc: describe::desc(moment, self),
             heads,
             layers,
         }
@@ -201,6 +238,35 @@ impl Painter<'_> {
             }
             present.last_labels(pen);
         });
+    }
+
+    fn rows(&mut self, rows: &RowPainter<'_>) {
+        let Painter { layout, moment, .. } = *self;
+        let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
+        self.now("episodes", &|pen| {
+            rows.ground(pen);
+            axis::lanes_ahead(pen, layout, moment);
+        });
+        for chunk in layout.chunks_in(self.window) {
+            self.still("bands", chunk, true, false, &|pen| {
+                bands::draw(pen, moment, &layout.bands, event_layout, chunk)
+            });
+            self.still(LayerKind::Lanes.name(), chunk, true, false, &|pen| {
+                let marked = (&layout.lane_spans[..], &layout.stales[..]);
+                worldlines::chunk(pen, moment, (lanes, event_layout), marked, chunk, unit);
+            });
+        }
+        self.now(LayerKind::Arrows.name(), &|pen| {
+            rows.joins(pen);
+            rows.arrows(pen);
+        });
+        for chunk in layout.chunks_in(self.window) {
+            self.still("marks", chunk, true, true, &|pen| {
+                marks::chunk(pen, moment, (lanes, event_layout, &layout.folds), &[], chunk, unit);
+            });
+        }
+        self.now("faults", &|pen| rows.rings(pen));
+        self.now(LayerKind::Labels.name(), &|pen| rows.texts(pen));
     }
 
     /// Draws a story's columns with states in place of lanes and marks.

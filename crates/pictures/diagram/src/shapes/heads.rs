@@ -155,11 +155,11 @@ impl HeadText {
     }
 }
 
-struct Summary {
-    role: String,
-    hue: Option<u8>,
-    condition: Condition,
-    clock_error: String,
+pub(super) struct Summary {
+    pub role: String,
+    pub hue: Option<u8>,
+    pub condition: Condition,
+    pub clock_error: String,
 }
 
 /// Shortens the name of a log's host to `room` px: in the middle, if its beginning alone would read like another host's.
@@ -176,7 +176,7 @@ fn fit_host_name(layout: &Layout, session: &dyn Session, name: String, size: f64
         .unwrap_or_else(|| shorten_middle(&name, size * BOLD, room))
 }
 
-fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
+pub(super) fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
     // Show no role or fault in the head if the story draws them in each of its columns, or if the viewing node cannot
     // know them.
     if layout.shows_states() || session.trace().is_in_fog(node, now) {

@@ -31,6 +31,7 @@ mod order;
 pub mod overlay;
 pub(crate) mod overview;
 mod pen;
+mod rows;
 mod sentence;
 pub(crate) mod state;
 mod states;

@@ -65,6 +65,8 @@ pub(crate) struct Tail {
     pub survey: Rc<Survey>,
     /// The length along the time axis, in px.
     pub size: f64,
+    /// The part of `size` before the pictures, which the roles of a story in rows take.
+    pub top: f64,
     pub columns: Vec<Column>,
     /// The offset, within a node's row, of the line that shows its progress, such as `votes 1/5`. The line is below the
     /// columns, or after them if the row is not tall enough.

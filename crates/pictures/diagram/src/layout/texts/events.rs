@@ -5,10 +5,9 @@ use lightcone_sim::ids::{EventId, TimerId};
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
-use lightcone_sim::skew::{Skew, timestamp};
-use lightcone_sim::trace::{Cause, EventKind, EventRecord};
+use lightcone_sim::trace::{Cause, EventKind};
 use lightcone_sim::words::earliness;
-use lightcone_sim::{Action, NodeId, Ns, Session};
+use lightcone_sim::{Action, NodeId, Session};
 
 use crate::base::classes::Class;
 use crate::base::ink::Ink;
@@ -17,13 +16,13 @@ use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::shorten;
 use crate::base::view::{Flow, Labels, PRESENTER_TEXT_PX, Stamps};
+use crate::content::event_words;
 use crate::content::names::name_of;
 use crate::content::rivals::rival_hue;
 use crate::content::stamps::stamp;
 use crate::content::state::after;
-use crate::content::state::cells::{Sign, cell, lost_entries};
-use crate::content::status::{clock_words, tells_clocks};
-use crate::content::titles::lost_its_disk;
+use crate::content::state::cells::{Sign, cell};
+use crate::content::status::tells_clocks;
 use crate::layout::Layout;
 use crate::layout::event_layout::events_between;
 use crate::layout::measures::CHUNK;
@@ -190,20 +189,9 @@ impl Collector<'_> {
         for (lane, id) in self.events() {
             let Some(event) = trace.event(id) else { continue };
             let early = earliness(self.session, id);
-            let (class, word) = match event.kind {
-                EventKind::Crash => ("fault-word", "crash".to_owned()),
-                EventKind::Amnesia => ("fault-word", "crash, disk lost".to_owned()),
-                EventKind::Pause => ("fault-word", "paused".to_owned()),
-                EventKind::SlowDisk => ("fault-word", "slow disk".to_owned()),
-                EventKind::Timer if let Some(early) = &early => ("fault-word", format!("timer {early}")),
-                EventKind::Recover
-                    if self.layout.told.is_some()
-                        && let Some(names) = self.forgotten(lane, id) =>
-                {
-                    ("fault-word", format!("back, forgot {names}"))
-                }
-                EventKind::Recover => ("back-word", self.recovery(lane, id, event.at()).to_owned()),
-                _ => {
+            let (class, word) = match event_words::fault(self.session, id, self.layout.told.is_some()) {
+                Some(words) => words,
+                None => {
                     // Show each of the remaining labels, such as “clock changed”, only once per lane.
                     let is_first = |word: &String| !causes.contains(&(lane, word.clone()));
                     let Some(word) = self.cause(id).filter(is_first) else { continue };
@@ -254,13 +242,7 @@ impl Collector<'_> {
     /// A story marks each event at which a server deletes entries of its log.
     pub fn deletions(&mut self) {
         for (_, id) in self.events() {
-            let [before, now] =
-                [id.index - 1, id.index].map(|count| after(self.session.trace(), id.node, count));
-            let words = match lost_entries(self.session, id.node, before, now).as_deref() {
-                Some([only]) => format!("deletes {only}"),
-                Some(all) => format!("deletes {} entries", all.len()),
-                None => continue,
-            };
+            let Some(words) = event_words::deletion(self.session, id) else { continue };
             let text = self.at_event(id, "fault-word", Topic::Fault, &words);
             self.texts.extend(text.map(|text| Text {
                 need: Need::Wanted,
@@ -273,15 +255,9 @@ impl Collector<'_> {
     fn cause(&self, id: EventId) -> Option<String> {
         let event = self.session.trace().event(id)?;
         match (event.kind, event.cause) {
-            (EventKind::Clock, _)
-                if self.layout.told.is_some()
-                    && let words = clock_words(self.session.trace(), id.node, event.key)
-                    && !words.is_empty() =>
-            {
-                Some(words)
+            (EventKind::Clock | EventKind::Slow, _) => {
+                event_words::change(self.session, id, self.layout.told.is_some())
             }
-            (EventKind::Clock, _) => Some("clock changed".to_owned()),
-            (EventKind::Slow, _) => Some("slows down".to_owned()),
             // The move's heading names the timer.
             (EventKind::Timer, _) if self.session.trace().moves().iter().any(|it| it.at == event.at()) => {
                 None
@@ -291,36 +267,6 @@ impl Collector<'_> {
             }
             _ => None,
         }
-    }
-
-    /// The names of the fields that the node lost in a restart. Lists only those that the protocol's pseudocode marks
-    /// as reasons for a decision, with `?name`.
-    fn forgotten(&self, lane: usize, recovery: EventId) -> Option<String> {
-        let trace = self.session.trace();
-        let events =
-            &trace.lane(recovery.node).filter(|_| !lost_its_disk(trace, lane, recovery.index))?.events;
-        let (earlier, later) = events.split_at(recovery.index as usize);
-        let crash = earlier.iter().rposition(|event| event.kind == EventKind::Crash)?;
-        let view = |event: &EventRecord| self.session.node(recovery.node, event.key)?.view;
-        let before = view(earlier[..crash].last()?)?;
-        let after = view(later.first()?)?;
-
-        let rules = self.session.simulation().pseudocode().unwrap_or_default();
-        let is_reason = |name| rules.split_whitespace().any(|word| word.strip_prefix('?') == Some(name));
-        let lost =
-            before.fields.iter().filter(|it| !it.durable && is_reason(it.name) && !after.fields.contains(it));
-        let names: Vec<&str> = lost.map(|field| field.name).collect();
-        (!names.is_empty()).then(|| names.join(", "))
-    }
-
-    fn recovery(&self, lane: usize, id: EventId, at: Ns) -> &'static str {
-        if lost_its_disk(self.session.trace(), lane, id.index) {
-            return "back, disk empty";
-        }
-        let view = self.session.node(id.node, Key::end_of(at)).and_then(|node| node.view).unwrap_or_default();
-        let keeps_state =
-            view.fields.is_empty() || !view.log.is_empty() || view.fields.iter().any(|field| field.durable);
-        if keeps_state { "back, disk kept" } else { "restart" }
     }
 
     pub fn roles(&mut self) {
@@ -546,27 +492,11 @@ impl Collector<'_> {
         let decides = |id| {
             !session.trace().sends(id).is_empty() || layout.columns().iter().any(|it| it.event == Some(id))
         };
-        for (_, id) in self.events() {
-            let Some(event) = self.session.trace().event(id) else { continue };
-            let is_true = event.local.abs_diff(event.at().0 as i64) < Ns::ms(10).0;
-            if is_true && (layout.is_board() || Skew::all(session.trace(), event.key).next().is_none())
-                || !decides(id)
-                || !self.session.simulation().reads_clock(id)
-            {
+        for (_, id) in self.events().into_iter().filter(|&(_, id)| decides(id)) {
+            let Some((class, reading)) = event_words::reading(session, id, !layout.is_board()) else {
                 continue;
-            }
-
-            let reading = format!("its clock: {}", timestamp(event.local));
-            let text = self.at_event(
-                id,
-                if Skew::of(session.trace(), id.node, event.key).is_none() {
-                    "state-text"
-                } else {
-                    "clock-reading"
-                },
-                Topic::Stamp,
-                &reading,
-            );
+            };
+            let text = self.at_event(id, class, Topic::Stamp, &reading);
             self.texts.extend(text.map(|text| Text { need: Need::Wanted, is_bold: true, ..text }));
         }
     }

@@ -53,12 +53,17 @@ impl Layout {
         );
         pen.line("edge", "tail-edge", at(self.gutter + 0.5, 0.0), at(self.gutter + 0.5, self.lanes.size));
 
+        // The states then stand below their lanes, and not in a table.
+        if self.rows.as_ref().is_some_and(|rows| !rows.feet.shelves.is_empty()) {
+            return Some(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.shapes) });
+        }
+
         let sight = near - self.lanes.gap..=far + self.lanes.gap;
         let rows = tail.rows.iter().filter(|row| tail.name > 0.0 || sight.contains(&(row.y * text)));
         let mut rows: Vec<RowCells> = rows.map(|row| (*row, tail.cells(session, row.node, now))).collect();
         let folded = self.choose_rows(session, now, &mut rows);
 
-        let mut signs = Signs::new(self.view.flow.xy(at(self.gutter, 0.0)), text);
+        let mut signs = Signs::new(self.view.flow.xy(at(self.gutter + tail.top, 0.0)), text);
         for column in tail.columns.iter().filter(|it| !self.is_needless(session, now, it.subject)) {
             self.column_of_state(&mut signs, (session, now), column, &mut rows);
         }

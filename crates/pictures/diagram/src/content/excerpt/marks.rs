@@ -1,0 +1,143 @@
+//! Chooses the events and messages of an excerpt. With an event comes the message that caused it.
+
+use lightcone_sim::Session;
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::order::Key;
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::trace::{EventKind, Trace};
+
+use crate::base::ink::Ink;
+use crate::base::view::View;
+use crate::content::background::broadcast;
+use crate::content::borders::after_outcome;
+use crate::content::cast::{Cast, MESSAGES, Reason, Thread, handler, key_of, sent};
+use crate::content::waits::{Wait, waits};
+
+/// Episodes can overlap in time, so a section looks for its marks in so many episodes before and after its own.
+const NEIGHBOURS: usize = 2;
+
+#[derive(Default)]
+pub(super) struct Chosen {
+    pub events: Map<Key, EventId>,
+    pub messages: Set<MsgId>,
+    /// The moments at which links are cut or heal.
+    pub link_changes: Vec<Key>,
+    pub waits: Vec<Wait>,
+}
+
+/// The moments at which an episode or a move ends, after `after` and before `end`.
+pub(crate) fn borders(session: &dyn Session, story: &Story, ink: Ink, after: Key, end: Key) -> Vec<Key> {
+    let episodes = story.episodes(end);
+    let first = episodes.partition_point(|it| it.end() <= after).saturating_sub(1);
+    let of_episodes = (first..episodes.len())
+        .map(|index| after_outcome(session, story, ink, episodes[index], episodes.get(index + 1).copied()));
+    let of_moves = session.trace().move_columns().map(|moves| moves[0].just_before());
+    let all: Set<Key> = of_episodes.chain(of_moves).filter(|&at| after < at && at < end).collect();
+    all.iter().copied().collect()
+}
+
+impl Chosen {
+    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, after: Key, end: Key) -> Chosen {
+        let trace = session.trace();
+        let episodes = story.episodes(end);
+        let mut chosen = Chosen::default();
+        let mut start = after;
+        for border in borders(session, story, ink, after, end).into_iter().chain([end]) {
+            let own = episodes.partition_point(|it| it.end() <= start)
+                ..episodes.partition_point(|it| it.end() <= border);
+            let mut cast = Cast::kept(session, story, (&view.unfolded, ink), start, border);
+            for &episode in
+                episodes.iter().take(own.end + NEIGHBOURS).skip(own.start.saturating_sub(NEIGHBOURS))
+            {
+                let mut thread = Thread::of(session, episode, ink);
+                thread.add_unanswered(session, episode.event());
+                cast.add_episode(trace, episode, &thread);
+            }
+            for wait in episodes[own.clone()].iter().flat_map(|&episode| waits(session, episode)) {
+                cast.add_wait(trace, &wait);
+                chosen.waits.push(wait);
+            }
+            cast.add_extras(session, story, start, episodes[own.clone()].iter().map(|it| it.rank()).max());
+            chosen.add_section(session, &cast, &episodes[own], border);
+            start = border;
+        }
+
+        let ends = chosen.waits.iter().flat_map(|wait| [wait.set, wait.end]);
+        chosen.events.extend(ends.map(|id| (key_of(trace, id), id)).collect::<Vec<_>>());
+        chosen.complete(session, view, after, end);
+        chosen
+    }
+
+    pub fn has(&self, trace: &Trace, event: EventId) -> bool {
+        self.events.contains_key(&key_of(trace, event))
+    }
+
+    /// The first drawn event of the chain of messages that leads to `event`, and the length of that chain.
+    pub fn origin(&self, trace: &Trace, event: EventId) -> (EventId, usize) {
+        let cause =
+            |&id: &EventId| trace.sender(trace.received_at(id).next()?).filter(|&it| self.has(trace, it));
+        std::iter::successors(Some(event), cause).zip(0..).last().unwrap_or((event, 0))
+    }
+
+    fn add_section(&mut self, session: &dyn Session, cast: &Cast, episodes: &[Episode<'_>], end: Key) {
+        let trace = session.trace();
+        let outcomes: Set<EventId> = episodes.iter().flat_map(|it| it.events().chain([it.event()])).collect();
+        let kind = |id: MsgId| Some((session.message(id)?.label, trace.message(id)?.to));
+        let replies: Set<_> = cast.strong.iter().filter_map(|&id| kind(id)).collect();
+
+        for (&at, &(event, reason)) in cast.events.iter() {
+            if trace.event(event).is_some_and(|it| matches!(it.kind, EventKind::Cut | EventKind::Heal)) {
+                self.link_changes.push(at);
+                continue;
+            }
+            if reason == Reason::Kept || outcomes.contains(&event) {
+                self.events.insert(at, event);
+            }
+
+            // Without the rest of a broadcast, or the replies that a quorum did not need, nodes would seem left out.
+            let is_of_round = |id: MsgId| {
+                let is_reply =
+                    || handler(trace, id, end).is_some() && kind(id).is_some_and(|it| replies.contains(&it));
+                !cast.meshed.contains(&id)
+                    && (broadcast(session, id).any(|other| cast.strong.contains(&other)) || is_reply())
+            };
+            let messages = trace.received_at(event).chain(sent(trace, event).take(MESSAGES));
+            self.messages.extend(messages.filter(|&id| cast.strong.contains(&id) || is_of_round(id)));
+        }
+    }
+
+    /// Adds the events at both ends of each message, and the message that caused each event.
+    fn complete(&mut self, session: &dyn Session, view: &View, after: Key, end: Key) {
+        let trace = session.trace();
+        let is_shown = |event: &EventId| {
+            let at = key_of(trace, *event);
+            after < at && at <= end && !view.hidden_nodes.contains(&event.node)
+        };
+        let has_arrow = |id: &MsgId| {
+            let nodes = [Some(id.node), trace.message(*id).map(|it| it.to)];
+            trace.replaced_by(*id).is_none()
+                && !nodes.into_iter().flatten().any(|node| view.hidden_nodes.contains(&node))
+                && session.message(*id).is_some_and(|it| !view.hidden_kinds.contains(it.kind))
+        };
+
+        let mut events: Vec<EventId> = std::mem::take(&mut self.events).values().copied().collect();
+        let mut messages: Vec<MsgId> = std::mem::take(&mut self.messages).iter().copied().collect();
+        while !events.is_empty() || !messages.is_empty() {
+            for id in std::mem::take(&mut messages) {
+                messages.extend(trace.replaced_by(id));
+                let ends = trace.sender(id).into_iter().chain(handler(trace, id, end));
+                let ends: Vec<EventId> = ends.filter(is_shown).collect();
+                if !ends.is_empty() && has_arrow(&id) && self.messages.insert(id) {
+                    events.extend(ends);
+                }
+            }
+            for event in events.drain(..).filter(is_shown) {
+                if !self.has(trace, event) {
+                    self.events.insert(key_of(trace, event), event);
+                    messages.extend(trace.received_at(event));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! The part of a story that one picture tells: its events, messages and sentences, in the run's order. Every text has
+//! its words here, before anything has a position.
+
+mod marks;
+mod sentences;
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::pictures::Picture;
+use lightcone_sim::sorted::{self, Map};
+use lightcone_sim::story::Story;
+use lightcone_sim::trace::FateKind;
+use lightcone_sim::{NodeId, Session};
+
+use self::marks::Chosen;
+pub(crate) use self::marks::borders;
+use crate::base::ink::Ink;
+use crate::base::view::{Labels, View};
+use crate::content::borders::end_of_move;
+use crate::content::cast::{NEVER, handler, key_of};
+use crate::content::waits::Wait;
+
+/// A message is late if more than so many other marks lie between its two ends.
+const MAX_MARKS_IN_FLIGHT: usize = 40;
+
+#[derive(Debug)]
+pub(crate) struct Excerpt {
+    /// Sorted by their moments.
+    pub items: Vec<(Key, Item)>,
+    pub messages: Map<MsgId, Message>,
+    pub notes: Map<EventId, Vec<Note>>,
+    pub waits: Vec<Wait>,
+}
+
+#[derive(Debug)]
+pub(crate) enum Item {
+    /// The start of a move, with its title.
+    Move(String),
+    /// An event, and the sentences that stand level with it.
+    Event(EventId, Vec<Sentence>),
+    /// The end of an arrow at no event: a cross, a lane that is down, or the stub of a late message.
+    End(MsgId),
+    /// A sentence that has no event, such as a stall's.
+    Sentence(Sentence),
+    /// The start or the end of a partition or a cut.
+    Links,
+}
+
+impl Item {
+    pub fn sentences(&self) -> &[Sentence] {
+        match self {
+            Item::Event(_, sentences) => sentences,
+            Item::Sentence(sentence) => std::slice::from_ref(sentence),
+            _ => &[],
+        }
+    }
+}
+
+/// A text of the margin.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Sentence {
+    /// The bold part, with the sign that joins it to `detail`.
+    pub title: String,
+    pub detail: String,
+    pub is_violation: bool,
+    pub tally: Option<(EventId, Picture)>,
+    /// The moment from which it is true. `None` for that of its item.
+    pub from: Option<Key>,
+}
+
+/// A text beside a lane, level with an event.
+#[derive(Clone, Debug)]
+pub(crate) struct Note {
+    pub node: NodeId,
+    pub class: &'static str,
+    pub words: String,
+    /// The words with the node's name, for the margin. They stand there if arrows pass on both sides of the lane.
+    pub sentence: Sentence,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Message {
+    pub to: NodeId,
+    pub words: String,
+    /// Messages of one round have the same words, and are equally many hops from one timer or call. They share a label.
+    pub round: usize,
+    /// `None` if the event lies before the excerpt.
+    pub sender: Option<EventId>,
+    /// Whether it is drawn as a stub at each end: it outlasts its move, or the excerpt.
+    pub is_late: bool,
+}
+
+impl Excerpt {
+    /// The excerpt of the moments after `after` and up to `end`.
+    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, after: Key, end: Key) -> Excerpt {
+        let trace = session.trace();
+        let chosen = Chosen::of(session, story, view, ink, after, end);
+        let mut items: Vec<(Key, Item)> = sentences::moves(trace, after, end).collect();
+        items.extend(chosen.events.iter().map(|(&at, &id)| (at, Item::Event(id, Vec::new()))));
+        items.extend(chosen.link_changes.iter().map(|&at| (at, Item::Links)));
+
+        let mut excerpt = Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() };
+        excerpt.add_messages(session, view, &chosen, end);
+        sorted::sort_by_key(&mut excerpt.items, |(at, _)| *at);
+        excerpt.add_sentences(session, story, after, end);
+        excerpt.add_notes(session, &chosen);
+        Excerpt { waits: chosen.waits, ..excerpt }
+    }
+
+    fn add_messages(&mut self, session: &dyn Session, view: &View, chosen: &Chosen, end: Key) {
+        let trace = session.trace();
+        let moments: Vec<Key> = chosen.events.keys().copied().collect();
+        let marks_until = |at: Key| moments.partition_point(|&own| own <= at);
+        let mut rounds: Map<(String, Option<(EventId, usize)>), usize> = Map::new();
+
+        for &id in chosen.messages.iter() {
+            let Some(record) = trace.message(id) else { continue };
+            let sender = trace.sender(id).filter(|&event| chosen.has(trace, event));
+            let handler = handler(trace, id, end);
+            let sent = sender.map_or(Key::START, |event| key_of(trace, event));
+            let last = end_of_move(trace, sent).min(end);
+            let over = match (handler, record.fate.kind) {
+                (Some(event), _) => key_of(trace, event),
+                (None, FateKind::Dropped) if record.by_hand && !record.is_held() => sent,
+                (None, FateKind::Dropped | FateKind::Cut) => {
+                    Key::before(record.fate.lost.min(record.fate.at))
+                }
+                (None, FateKind::ToCrashed) => Key::fate(record.fate.at, record.to, id),
+                (None, _) => NEVER,
+            };
+            let is_late = sender.is_none()
+                || over > last
+                || marks_until(over) > marks_until(sent) + MAX_MARKS_IN_FLIGHT;
+
+            // An arrow without an event at its end stands among the arrivals of its round.
+            if sender.is_some() && (is_late || handler.is_none()) {
+                let usual = Key::fate(record.natural, record.to, id);
+                let at = if is_late { sent } else { usual.max(over).clamp(sent, last) };
+                self.items.push((at, Item::End(id)));
+            }
+
+            let words = words_of(session, view, id);
+            let count = rounds.len();
+            let origin = sender.map(|event| chosen.origin(trace, event));
+            let round = *rounds.get_or_insert((words.clone(), origin), count);
+            self.messages.insert(id, Message { to: record.to, words, round, sender, is_late });
+        }
+    }
+
+    /// # Panics
+    /// If the excerpt lacks the message.
+    pub fn message(&self, id: MsgId) -> &Message {
+        self.messages.get(&id).expect("the excerpt has each message that its items name")
+    }
+
+    pub fn events(&self) -> impl Iterator<Item = EventId> {
+        self.items.iter().filter_map(|(_, item)| if let Item::Event(id, _) = item { Some(*id) } else { None })
+    }
+}
+
+fn words_of(session: &dyn Session, view: &View, id: MsgId) -> String {
+    let words = match (view.labels, session.message(id)) {
+        (Labels::Kinds, Some(content)) => content.kind.to_owned(),
+        (Labels::Full, Some(content)) => content.label,
+        _ => return String::new(),
+    };
+    let trace = session.trace();
+    let is_altered = (0..id.copy).any(|copy| trace.replaced_by(MsgId { copy, ..id }) == Some(id));
+    match (is_altered, id.is_copy()) {
+        (true, _) => format!("altered: {words}"),
+        (_, true) => format!("copy: {words}"),
+        _ => words,
+    }
+}

@@ -1,0 +1,148 @@
+//! The words of an excerpt, apart from the labels of its messages: moves, outcomes, violations and notes.
+
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
+use lightcone_sim::order::Key;
+use lightcone_sim::protocol::Rank;
+use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::trace::{Cause, EventKind, Trace};
+use lightcone_sim::{Action, NodeId, Session};
+
+use super::marks::Chosen;
+use super::{Excerpt, Item, Note, Sentence};
+use crate::content::cast::{key_of, sent};
+use crate::content::event_words;
+use crate::content::names::{name_of, name_of_cut};
+use crate::content::state::decisions::decisions_at;
+
+/// The moves that act after `after` and begin by `end`. Those that begin together share a title.
+pub(super) fn moves(trace: &Trace, after: Key, end: Key) -> impl Iterator<Item = (Key, Item)> {
+    let all: Vec<_> = trace.move_columns().take_while(|moves| moves[0].start() <= end).collect();
+    let first = all.partition_point(|moves| moves[0].just_before() <= after).saturating_sub(1);
+    let titled =
+        all.into_iter().skip(first).flat_map(|moves| moves.chunk_by(|one, next| one.start() == next.start()));
+    titled.filter_map(move |moves| {
+        let titles: Vec<&str> =
+            moves.iter().map(|it| it.title.as_str()).filter(|it| !it.is_empty()).collect();
+        let at = moves[0].start().max(after);
+        (at <= end && !titles.is_empty()).then(|| (at, Item::Move(titles.join(". "))))
+    })
+}
+
+impl Excerpt {
+    pub(super) fn add_sentences(&mut self, session: &dyn Session, story: &Story, after: Key, end: Key) {
+        let trace = session.trace();
+        // The titles of moves name their faults.
+        for &(at, event) in story.faults(end).iter().filter(|(at, _)| *at > after && !trace.has_moves()) {
+            if let Some(detail) = link_change(session, event) {
+                self.add_sentence(at, Sentence { detail, ..Sentence::default() });
+            }
+        }
+
+        let episodes = story.episodes(end);
+        for &episode in episodes.iter().filter(|it| it.end() > after) {
+            let at = Some(key_of(trace, episode.event())).filter(|&at| at >= episode.first() && at > after);
+            self.add_sentence(at.unwrap_or(episode.end()), of_episode(session, episode));
+        }
+    }
+
+    /// Puts a sentence level with the event at `at`, or else after all that has happened by then.
+    fn add_sentence(&mut self, at: Key, sentence: Sentence) {
+        let index = self.items.partition_point(|(own, _)| *own <= at);
+        let same = self.items[..index].iter_mut().rev().take_while(|(own, _)| *own == at);
+        let of_event =
+            same.filter_map(|(_, item)| if let Item::Event(_, own) = item { Some(own) } else { None }).next();
+        match of_event {
+            Some(sentences) => sentences.push(sentence),
+            None => self.items.insert(index, (at, Item::Sentence(sentence))),
+        }
+    }
+
+    pub(super) fn add_notes(&mut self, session: &dyn Session, chosen: &Chosen) {
+        let trace = session.trace();
+        for &id in chosen.events.values() {
+            let plain = |words| ("back-word", words);
+            let is_timed = chosen.waits.iter().any(|wait| wait.end == id && wait.set.node == id.node);
+            let cause = event_words::fault(session, id, true)
+                .or_else(|| event_words::change(session, id, true).map(plain))
+                .or_else(|| timer(session, id).filter(|_| !is_timed).map(plain));
+            let pinned = session.scenario().script.iter().filter_map(|entry| match &entry.action {
+                Action::Note { event, text } if *event == id => Some(("note-text", text.clone())),
+                _ => None,
+            });
+
+            // An arrow from a node to itself is too short to carry its label.
+            let own =
+                trace.received_at(id).filter(|it| it.node == id.node).filter_map(|it| self.messages.get(&it));
+            let all = cause
+                .into_iter()
+                .chain(own.filter(|it| !it.words.is_empty()).map(|it| ("label in-story", it.words.clone())))
+                .chain(self.call_words(session, id).map(|words| ("label client", words)))
+                .chain(event_words::deletion(session, id).map(|words| ("fault-word", words)))
+                .chain(event_words::reading(session, id, true).filter(|_| !trace.sends(id).is_empty()))
+                .chain(pinned);
+            let notes: Vec<Note> = all.map(|(class, words)| note(session, id.node, class, words)).collect();
+            self.notes.extend((!notes.is_empty()).then_some((id, notes)));
+        }
+
+        for wait in &chosen.waits {
+            let note = note(session, wait.set.node, "state-text", wait.wordings[0].clone());
+            self.notes.or_default(wait.end).push(note);
+        }
+    }
+
+    /// The call that begins at an event, or the result that it returns, unless an arrow or a move's title says so.
+    fn call_words(&self, session: &dyn Session, id: EventId) -> Option<String> {
+        let trace = session.trace();
+        let calls = &trace.lane(id.node)?.ops;
+        let call = calls[..calls.partition_point(|call| call.invoked <= id.index)].last()?;
+        let (request, answer) = session.call_words(call.id)?;
+        let says = |id: MsgId, words: &str| self.messages.get(&id).is_some_and(|it| it.words.contains(words));
+
+        if call.invoked == id.index {
+            let is_told = trace.has_moves() || sent(trace, id).any(|id| says(id, &request));
+            return (!is_told).then_some(request);
+        }
+        let answer = answer.filter(|it| call.returned == Some(id.index) && it != "ok")?;
+        (!trace.received_at(id).any(|id| says(id, &answer))).then(|| format!("→ {answer}"))
+    }
+}
+
+fn note(session: &dyn Session, node: NodeId, class: &'static str, words: String) -> Note {
+    let detail = format!("{}: {words}", name_of(session.scenario(), node));
+    Note { node, class, words, sentence: Sentence { detail, ..Sentence::default() } }
+}
+
+fn of_episode(session: &dyn Session, episode: Episode<'_>) -> Sentence {
+    let heading = episode.heading(session);
+    let whole = heading.to_string();
+    let title = whole[..whole.len() - heading.detail.len()].trim_end().to_owned();
+    let tally = decisions_at(session, episode.event()).into_iter().next();
+
+    let is_violation = episode.rank() == Rank::Violation;
+    let own = |event| episode.events().any(|id| id == event);
+    let broken = session.trace().violations().iter().find(|it| is_violation && own(it.event));
+    let (title, detail) = match broken {
+        Some(violation) => (heading.title, session.scenario().named(violation.text.clone())),
+        None => (title, heading.detail),
+    };
+    Sentence { title, detail, is_violation, tally, from: Some(episode.end()) }
+}
+
+/// The name of the timer that fires at an event, unless a move has fired it.
+fn timer(session: &dyn Session, id: EventId) -> Option<String> {
+    let event = session.trace().event(id)?;
+    let Cause::Timer(seq) = event.cause else { return None };
+    let is_move = session.trace().moves().iter().any(|it| it.at == event.at() && !it.is_wait);
+    session.simulation().timer(TimerId { node: id.node, seq }).filter(|_| !is_move)
+}
+
+fn link_change(session: &dyn Session, id: EventId) -> Option<String> {
+    let (scenario, event) = (session.scenario(), session.trace().event(id)?);
+    let entries = scenario.script.iter().filter(|entry| entry.at == event.at());
+    let name = || entries.filter_map(|entry| name_of_cut(scenario, &entry.action)).next();
+    match event.kind {
+        EventKind::Cut => Some(name().unwrap_or_else(|| "links are cut".to_owned())),
+        EventKind::Heal => Some("links heal".to_owned()),
+        _ => None,
+    }
+}

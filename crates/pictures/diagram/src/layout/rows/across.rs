@@ -1,0 +1,205 @@
+//! Divides the width of a picture in rows among the margin and the lanes, in em.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::sorted;
+use lightcone_sim::trace::{Instant, Trace};
+use lightcone_sim::{NodeId, Ns, Session};
+
+use crate::base::text::{BOLD, LONG_WORD, width};
+use crate::base::view::View;
+use crate::content::excerpt::{Excerpt, Item};
+use crate::content::names::name_of;
+use crate::content::sides::{lane_order_for, partitions_until};
+use crate::layout::bands::Band;
+use crate::layout::lanes::Lanes;
+use crate::layout::names;
+
+/// A narrower picture has no margin. Its sentences lie across the lanes.
+const LEAST_WIDTH_WITH_MARGIN: f64 = 42.0;
+/// The margin's least and greatest share of the width.
+const MARGIN_SHARE: (f64, f64) = (0.22, 0.36);
+/// The margin grows only while the gaps between lanes stay this wide.
+const AMPLE_GAP: f64 = 9.0;
+const MAX_GAP: f64 = 16.0;
+/// The width of a gap with a wall in it, in ordinary gaps.
+const WALLED: f64 = 1.7;
+/// What a wall takes from the two bays beside it.
+const WALL: f64 = 1.0;
+/// The distance that a text keeps from a lane.
+const BESIDE_LANE: f64 = 0.55;
+/// The number of a client's messages that decide on which side it stands.
+const SAMPLED_CALLS: usize = 50;
+
+#[derive(Debug)]
+pub(super) struct Across {
+    /// From left to right.
+    lanes: Vec<(NodeId, f64)>,
+    walls: Vec<Wall>,
+    pub gap: f64,
+    /// The width of the margin, which may be 0.
+    pub margin: f64,
+    pub width: f64,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Wall {
+    left: f64,
+    right: f64,
+    from: Instant,
+    to: Instant,
+}
+
+/// The nodes that get a lane: the servers, and each client that makes a call or sends a message.
+pub(super) fn nodes(trace: &Trace, view: &View) -> Vec<NodeId> {
+    let acts = trace
+        .lanes()
+        .filter(|(node, lane)| !node.is_client() || !lane.ops.is_empty() || !lane.messages.is_empty());
+    acts.map(|(node, _)| node).filter(|node| !view.hidden_nodes.contains(node)).collect()
+}
+
+/// Keeps the sides of partitions together. A client that no partition names stands at the end that is nearer to the
+/// servers that it calls.
+fn order(session: &dyn Session, view: &View) -> Vec<NodeId> {
+    let trace = session.trace();
+    let shown = nodes(trace, view);
+    let partitions = partitions_until(session, Ns::NEVER);
+    let mut order = Vec::new();
+    for node in lane_order_for(trace, view, &partitions).into_iter().chain(shown.iter().copied()) {
+        order.extend((shown.contains(&node) && !order.contains(&node)).then_some(node));
+    }
+    if !view.order.is_empty() {
+        return order;
+    }
+
+    let is_free =
+        |node: &mut NodeId| node.is_client() && partitions.iter().all(|sides| !sides.contains_key(node));
+    let clients: Vec<NodeId> = order.extract_if(.., is_free).collect();
+    let middle = (order.len() as f64 - 1.0) / 2.0;
+    let (mut left, mut right) = (Vec::new(), Vec::new());
+    for client in clients {
+        let calls = trace.lane(client).into_iter().flat_map(|lane| &lane.messages).take(SAMPLED_CALLS);
+        let pull: f64 = calls
+            .filter_map(|it| order.iter().position(|&node| node == it.to))
+            .map(|index| index as f64 - middle)
+            .sum();
+        let is_left = pull < 0.0 || pull == 0.0 && left.len() <= right.len();
+        (if is_left { &mut left } else { &mut right }).push(client);
+    }
+    [left, order, right].concat()
+}
+
+impl Across {
+    pub fn of(session: &dyn Session, view: &View, excerpt: &Excerpt, room: f64) -> Across {
+        let mut order = order(session, view);
+        // A client that an unseen message reaches has done nothing itself.
+        for node in excerpt.events().map(|id| id.node).chain(excerpt.messages.values().map(|it| it.to)) {
+            order.extend((!order.contains(&node)).then_some(node));
+        }
+        let partitions = partitions_until(session, Ns::NEVER);
+        let is_walled = |pair: &[NodeId]| {
+            partitions.iter().any(|sides| {
+                sides.get(&pair[0]).zip(sides.get(&pair[1])).is_some_and(|(one, other)| one != other)
+            })
+        };
+        let steps: Vec<f64> =
+            order.windows(2).map(|pair| if is_walled(pair) { WALLED } else { 1.0 }).collect();
+
+        // The outer lanes need room beside them for their states and their notes.
+        let has_notes = |node: NodeId| excerpt.notes.values().flatten().any(|note| note.node == node);
+        let [before, after] = [order.first(), order.last()].map(|node| match node {
+            Some(&node) if has_notes(node) => 0.7,
+            Some(node) if node.is_client() => 0.35,
+            _ => 0.5,
+        });
+        let gaps = before + steps.iter().sum::<f64>() + after;
+
+        let margin = margin(excerpt, room, gaps);
+        let least = least_gap(session, excerpt, &order);
+        let least = if steps.contains(&WALLED) { least.max((2.0 * least + WALL) / WALLED) } else { least };
+        let gap = ((room - margin) / gaps).min(MAX_GAP).max(least);
+        let width = room.max(margin + gaps * gap);
+        let mut x = (margin + width - gaps * gap) / 2.0 + before * gap;
+        let mut lanes = Vec::new();
+        for (&node, step) in order.iter().zip(steps.iter().chain([&0.0])) {
+            lanes.push((node, x));
+            x += step * gap;
+        }
+        Across { lanes, walls: Vec::new(), gap, margin, width }
+    }
+
+    pub fn lanes(&self, trace: &Trace, em: f64) -> Lanes {
+        let lanes: Vec<(NodeId, f64)> = self.lanes.iter().map(|&(node, x)| (node, x * em)).collect();
+        Lanes::at(
+            trace.nodes(),
+            &lanes,
+            self.gap * em,
+            (self.margin * em, (self.width * em - 1e-6).ceil()),
+            em,
+        )
+    }
+
+    pub fn add_walls(&mut self, bands: &[Band], em: f64) {
+        for band in bands.iter().filter(|band| band.kind.is_partition()) {
+            let between = band.strips.iter().filter(|strip| strip.lanes.0 != strip.lanes.1);
+            self.walls.extend(between.map(|it| Wall {
+                left: it.near / em,
+                right: it.far / em,
+                from: band.from,
+                to: band.to,
+            }));
+        }
+    }
+
+    pub fn x(&self, node: NodeId) -> f64 {
+        self.lanes.iter().find(|(own, _)| *own == node).map_or(self.margin, |&(_, x)| x)
+    }
+
+    fn walls_at(&self, now: Key) -> impl Iterator<Item = &Wall> {
+        self.walls.iter().filter(move |wall| (wall.from..wall.to).contains(&now.instant()))
+    }
+
+    /// The near and the far edge of the first wall on the way from `from` to `to`.
+    pub fn wall_between(&self, from: f64, to: f64, now: Key) -> Option<(f64, f64)> {
+        let between = self.walls_at(now).filter(|wall| from.min(to) < wall.left && wall.right < from.max(to));
+        let edges =
+            between.map(|wall| if from < to { (wall.left, wall.right) } else { (wall.right, wall.left) });
+        edges.min_by(|one, other| (one.0 - from).abs().total_cmp(&(other.0 - from).abs()))
+    }
+
+    /// The stretches between lanes and walls in which a text can stand, from left to right.
+    pub fn bays(&self, now: Key) -> Vec<(f64, f64)> {
+        let lanes = self.lanes.iter().map(|&(_, x)| (x - BESIDE_LANE, x + BESIDE_LANE));
+        let mut posts: Vec<(f64, f64)> =
+            lanes.chain(self.walls_at(now).map(|it| (it.left - 0.1, it.right + 0.1))).collect();
+        posts.extend([(0.0, self.margin + 0.1), (self.width - 0.2, self.width)]);
+        sorted::sort_by(&mut posts, |one, other| one.0 < other.0);
+        posts.windows(2).map(|pair| (pair[0].1, pair[1].0)).filter(|(left, right)| left < right).collect()
+    }
+}
+
+/// The margin holds its longest sentence in one line, if the lanes can spare the room.
+fn margin(excerpt: &Excerpt, room: f64, gaps: f64) -> f64 {
+    let widths = excerpt.items.iter().flat_map(|(_, item)| {
+        let sentences = item.sentences().iter().map(|it| {
+            width(&it.title, BOLD) + width(&it.detail, 1.0) + if it.tally.is_some() { 6.0 } else { 0.3 }
+        });
+        sentences.chain(if let Item::Move(title) = item { Some(width(title, BOLD)) } else { None })
+    });
+    let wanted = (widths.fold(0.0, f64::max) + 2.5).min(room - gaps * AMPLE_GAP);
+    if room < LEAST_WIDTH_WITH_MARGIN {
+        0.0
+    } else {
+        wanted.clamp(room * MARGIN_SHARE.0, room * MARGIN_SHARE.1)
+    }
+}
+
+/// A gap holds the longest word of any label, and the name of any lane.
+fn least_gap(session: &dyn Session, excerpt: &Excerpt, order: &[NodeId]) -> f64 {
+    let notes = excerpt.notes.values().flatten().map(|note| &note.words);
+    let words =
+        excerpt.messages.values().map(|it| &it.words).chain(notes).flat_map(|text| text.split_whitespace());
+    let labels = words.map(|word| width(word, BOLD).min(LONG_WORD / 2.0) + 2.0 * BESIDE_LANE + 0.3);
+    let heads =
+        order.iter().map(|&node| width(&name_of(session.scenario(), node), BOLD * names::LARGE) + 0.5);
+    labels.chain(heads).fold(3.0, f64::max)
+}

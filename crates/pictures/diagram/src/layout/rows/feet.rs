@@ -1,0 +1,97 @@
+//! Makes room at the lanes' feet for each node's role and state. Lengths are in em.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::skew::Skew;
+use lightcone_sim::trace::EventKind;
+use lightcone_sim::{NodeId, Session};
+
+use super::across::Across;
+use crate::base::text::{BOLD, LEADING, wrap};
+use crate::content::state::cells::{Cell, Order};
+use crate::content::state::survey::Subject;
+use crate::content::status::tells_clocks;
+use crate::layout::Layout;
+use crate::layout::tail::cells::{LINE, height_of, wide};
+
+/// The most pictures of state below a lane, and the most rows that they take together.
+const MAX_PICTURES: usize = 3;
+const MAX_ROWS: usize = 4;
+/// The most rows of one picture. A log has a row for each of its last entries.
+const MAX_ROWS_EACH: usize = 3;
+/// The gap between the feet of two lanes.
+const APART: f64 = 0.5;
+
+#[derive(Debug, Default)]
+pub(crate) struct Feet {
+    /// The width of a lane's foot.
+    pub room: f64,
+    /// The right edge of the pictures' names.
+    pub names: f64,
+    /// The pictures below the lanes. If they do not fit there, this is empty and the tail has them in a table.
+    pub shelves: Vec<Shelf>,
+}
+
+/// The rows of one picture of state, below all lanes.
+#[derive(Debug)]
+pub(crate) struct Shelf {
+    /// An index into the survey's subjects.
+    pub subject: usize,
+    pub top: f64,
+    pub rows: usize,
+}
+
+impl Feet {
+    /// Changes the tail of `stage`, which is a table, to fit the feet.
+    pub(super) fn make_room(stage: &mut Layout, session: &dyn Session, across: &Across) -> Feet {
+        let em = stage.view.text_px;
+        let room = across.gap - APART;
+        let lines = stage.lanes.shown().iter().map(|&node| role_lines(stage, session, node, room)).max();
+        let roles = lines.unwrap_or(0) as f64 * LEADING + 0.3;
+
+        let survey = stage.tail.survey.clone();
+        let subjects =
+            survey.columns().iter().enumerate().filter(|(_, it)| !it.is_count && !it.within.is_empty());
+        let mut shelves: Vec<Shelf> = Vec::new();
+        let mut used = 0;
+        for (index, subject) in subjects.take(MAX_PICTURES) {
+            match rows_of(subject, room).filter(|rows| used + rows <= MAX_ROWS && across.margin > 0.0) {
+                Some(rows) => shelves.push(Shelf { subject: index, top: roles + used as f64 * LINE.0, rows }),
+                None => break,
+            }
+            used += shelves[shelves.len() - 1].rows;
+        }
+
+        let table = if shelves.is_empty() { stage.tail.size } else { 0.0 };
+        stage.tail.top = roles * em;
+        stage.tail.size = ((roles + used as f64 * LINE.0) * em + table).ceil();
+        let first = stage.lanes.shown().iter().find(|node| !survey.blank.contains(node));
+        Feet { room, names: first.map_or(across.margin, |&node| across.x(node) - across.gap / 2.0), shelves }
+    }
+}
+
+/// The rows that a picture needs below a lane. `None` if it is too wide or too tall.
+fn rows_of(subject: &Subject, room: f64) -> Option<usize> {
+    let rows = |cell: &Cell| match cell.order {
+        Order::Log(..) => (cell.log_length() as usize).min(MAX_ROWS_EACH),
+        _ => ((height_of(cell, room) / LINE.0 - 0.01).ceil() as usize).min(MAX_ROWS_EACH),
+    };
+    let fits = |cell: &Cell| {
+        matches!(cell.order, Order::Figure(_)) || cell.pieces.iter().all(|piece| wide(piece) <= room)
+    };
+    subject.within.iter().all(fits).then(|| subject.within.iter().map(rows).fold(1, usize::max))
+}
+
+/// The lines that a node's longest role takes, and one more if it ever has a fault or a wrong clock.
+fn role_lines(stage: &Layout, session: &dyn Session, node: NodeId, room: f64) -> usize {
+    let trace = session.trace();
+    let statuses =
+        trace.lane(node).into_iter().flat_map(|lane| &lane.statuses).filter_map(|&(_, status)| status);
+    let lines = statuses.map(|status| wrap(&session.role_words(status), BOLD, room).len()).max().unwrap_or(1);
+    let is_stale = stage.stales.iter().any(|stale| Some(stale.lane) == trace.nodes().index(node));
+    let end = Key::end_of(trace.reached());
+    let has_clock = tells_clocks(trace, &stage.view) && Skew::has_begun(trace, end);
+    let is_odd = trace.lane(node).is_some_and(|lane| {
+        lane.events.iter().any(|it| matches!(it.kind, EventKind::Pause | EventKind::Byzantine))
+    });
+    lines.min(2) + usize::from(is_stale || has_clock || is_odd)
+}

@@ -1,0 +1,304 @@
+//! Lays a story out in rows: time runs down, each text has one home, and nothing is squeezed. A longer run makes a longer
+//! picture.
+//!
+//! ```text
+//!                                 c1             A              B
+//!   write x=1 at A                o--write x=1-->o              |
+//!                                 |              |--append x=1->o
+//!   x=1 is committed  ●●|○        |              o<----ok 1-----|
+//! ```
+//!
+//! 1. `content/excerpt` chooses the marks, and gives each text its words.
+//! 2. `across.rs` divides the width among the margin and the lanes, and `feet.rs` makes room for roles and states.
+//! 3. `pass.rs` goes through the excerpt once. It puts each event into the first row in which its arrow and its texts are
+//!    clear of all that is there (`row.rs`, `taken.rs`). `labels.rs` finds a text's spot in that row, and `margin.rs` writes the
+//!    sentences.
+//!
+//! Nothing depends on the playhead: each piece has the moment from which it shows. The pass works in em, with x across the
+//! lanes and y down the page. The finished [`Layout`] is in px.
+
+mod across;
+pub(crate) mod feet;
+mod labels;
+mod margin;
+mod pass;
+pub(crate) mod pieces;
+mod row;
+mod taken;
+
+use std::rc::Rc;
+
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::story::Story;
+use lightcone_sim::trace::{EventKind, Trace};
+use lightcone_sim::{Ns, Session, sorted};
+
+use self::across::Across;
+use self::feet::Feet;
+use self::pass::Pass;
+use self::pieces::{Pieces, Way};
+use crate::base::ink::Ink;
+use crate::base::scene::Scene;
+use crate::base::view::{Flow, Frame, Space, Stamps, TimeScale, View};
+use crate::content::excerpt::{Excerpt, borders};
+use crate::content::focus::Marks;
+use crate::content::fold::{Folds, summary_of};
+use crate::content::stale::stales;
+use crate::layout::bands::{bands, open_gates};
+use crate::layout::event_layout::{Arrow, EventLayout};
+use crate::layout::lane_spans::lane_spans;
+use crate::layout::scale::{Axis, Curve};
+use crate::layout::slots::place_quiet;
+use crate::layout::{Layout, sane};
+
+/// With more lanes, a gap between two is too narrow for a label.
+const MAX_LANES: usize = 10;
+
+/// A picture begins at most so many moves and episodes before its end.
+const MAX_SECTIONS: usize = 60;
+
+/// The factors by which a short run may spread to fill its picture.
+const SPREADS: [f64; 5] = [3.2, 2.4, 1.9, 1.5, 1.2];
+
+/// The height of the lanes' names, in em.
+const HEADS: f64 = 1.9;
+
+/// The part of a story to lay out in rows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rows {
+    /// The picture tells the moments after this one. It begins later if its height demands that.
+    pub after: Key,
+    pub end: Key,
+    pub height: Height,
+    /// The kinds of marks that an author asks for.
+    pub ink: Ink,
+    /// Whether several slides reveal the picture. The present move is then tinted.
+    pub is_revealed: bool,
+}
+
+/// What the length of the viewport means for a picture in rows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Height {
+    /// The picture grows with its run.
+    Any,
+    /// The earliest moves fold away until the rest fits.
+    AtMost,
+    /// Like `AtMost`, and a short run spreads out.
+    Exactly,
+}
+
+/// The part of a [`Layout`] that only rows have.
+#[derive(Debug)]
+pub(crate) struct RowLayout {
+    pub rows: Rows,
+    pub pieces: Pieces,
+    pub feet: Feet,
+    /// Draws the rows. Through a pointer, that code stays in the page's chunk for exports, and out of its first view.
+    pub draw: fn(&Layout, &RowLayout, &dyn Session, &Frame) -> Scene,
+}
+
+impl Rows {
+    /// Whether this view of a story can be drawn in rows.
+    pub fn serves(session: &dyn Session, view: &View) -> bool {
+        let trace = session.trace();
+        view.flow == Flow::TopToBottom
+            && view.stamps == Stamps::None
+            && trace.viewer().is_none()
+            && across::nodes(trace, view).len() <= MAX_LANES
+    }
+}
+
+/// One attempt at a picture: its excerpt, its lanes, and the room that they leave for rows.
+struct Plan {
+    rows: Rows,
+    excerpt: Excerpt,
+    across: Across,
+    stage: Layout,
+    feet: Feet,
+    earlier: Option<String>,
+}
+
+impl Layout {
+    /// Lays out `story`, which must come from the trace of `session`. Ignores the zoom, and the view's scale and focus.
+    /// The result exceeds the viewport only if its last episode, or its lanes' longest words, do.
+    pub fn rows(session: &dyn Session, story: &Story, rows: Rows, view: &View, space: Space) -> Layout {
+        let trace = session.trace();
+        let (view, space) = sane(view, space, trace.reached());
+        let view = View { scale: TimeScale::Warped, hide_future: true, overview: false, focus: None, ..view };
+        let rows = Rows { ink: rows.ink.decided(session, &view), ..rows };
+
+        let starts = starts(session, story, rows);
+        let first = Plan::new(session, story, Rows { after: starts[0], ..rows }, (&view, space), None);
+        let plan_from =
+            |after| Plan::new(session, story, Rows { after, ..rows }, (&view, space), Some(&first.stage));
+        let fits = |plan: &Plan| plan.pass(session, 1.0).length <= plan.room();
+        let plan = if rows.height == Height::Any || fits(&first) {
+            first
+        } else {
+            let fitting =
+                &starts[starts.partition_point(|&after| !fits(&plan_from(after))).min(starts.len() - 1)..];
+            let is_move = |after: &&Key| trace.move_columns().any(|moves| moves[0].just_before() == **after);
+            plan_from(*fitting.iter().find(is_move).unwrap_or(&fitting[0]))
+        };
+
+        let spreads = SPREADS.into_iter().filter(|_| rows.height == Height::Exactly);
+        let spread = spreads.map(|spread| plan.pass(session, spread)).find(|it| it.length <= plan.room());
+        let pieces = spread.unwrap_or_else(|| plan.pass(session, 1.0));
+        plan.finished(session, pieces)
+    }
+
+    /// The part of its story that a layout in rows tells, after any folding. `None` for any other layout.
+    pub fn told_rows(&self) -> Option<Rows> {
+        self.rows.as_ref().map(|it| it.rows)
+    }
+}
+
+/// The moments after which a picture can begin, in order. None lies after the last move's last outcome.
+fn starts(session: &dyn Session, story: &Story, rows: Rows) -> Vec<Key> {
+    let outcome = story.episodes(rows.end).last().map(|it| it.first());
+    let last = outcome.max(session.trace().moves_until(rows.end).last().map(|it| it.start()));
+    let mut starts = vec![rows.after];
+    starts.extend(
+        borders(session, story, rows.ink, rows.after, rows.end).into_iter().filter(|&at| Some(at) < last),
+    );
+    starts.split_off(starts.len().saturating_sub(MAX_SECTIONS))
+}
+
+impl Plan {
+    /// `known` is the stage of another plan for the same run and view.
+    fn new(
+        session: &dyn Session,
+        story: &Story,
+        rows: Rows,
+        (view, space): (&View, Space),
+        known: Option<&Layout>,
+    ) -> Plan {
+        let (trace, em) = (session.trace(), view.text_px);
+        let excerpt = Excerpt::of(session, story, view, rows.ink, rows.after, rows.end);
+        let mut across = Across::of(session, view, &excerpt, space.across_px / em);
+        let lanes = across.lanes(trace, em);
+        let mut bands = bands(session.scenario(), trace, &lanes, view);
+        bands.retain(|band| band.from <= rows.end.instant() && band.to > rows.after.instant());
+        bands.iter_mut().for_each(|band| band.is_early = true);
+        across.add_walls(&bands, em);
+
+        let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
+        let (placed, no_events) = ((lanes, (HEADS * em).ceil()), EventLayout::bare(trace, 0.0));
+        let bare = Layout::bare(session, (view.clone(), space), placed, stales, no_events);
+        let mut stage = Layout { ink: rows.ink, bands, ..bare }.with_tail(known, session);
+        let feet = Feet::make_room(&mut stage, session, &across);
+
+        let earlier = story
+            .episodes(rows.after)
+            .last()
+            .map(|it| format!("Earlier: {}", it.heading(session).statement()));
+        Plan { rows, excerpt, across, stage, feet, earlier }
+    }
+
+    /// The height that the heads and the feet leave, in em.
+    fn room(&self) -> f64 {
+        (self.stage.space.along_px - self.stage.pinned()).floor() / self.stage.view.text_px
+    }
+
+    fn pass(&self, session: &dyn Session, spread: f64) -> Pieces {
+        Pass::new(session, &self.excerpt, &self.across, spread).run(self.earlier.as_deref())
+    }
+
+    fn finished(self, session: &dyn Session, pieces: Pieces) -> Layout {
+        let (trace, em) = (session.trace(), self.stage.view.text_px);
+        let least = if self.rows.height == Height::Exactly { self.room() } else { 0.0 };
+        let length = (pieces.length.max(least) * em - 1e-6).ceil();
+        let folds = self.folds(session);
+
+        let mut event_layout = EventLayout::bare(trace, 0.0);
+        event_layout.axis = self.axis(&pieces, length);
+        (event_layout.length, event_layout.end, event_layout.window) = (length, length, Some((0.0, length)));
+        let positions = |node| {
+            let events =
+                (1..=trace.node_count_until(node, self.rows.end)).map(|index| EventId { node, index });
+            events.map(|id| pieces.events.get(&id).map_or(f64::NAN, |y| y * em)).collect()
+        };
+        event_layout.events = trace.nodes().iter().map(positions).collect();
+        place_quiet(trace, &event_layout.axis, &mut event_layout.events);
+        self.add_arrows(trace, &folds, &pieces, &mut event_layout);
+        event_layout.cut_into_chunks();
+
+        let Plan { rows, mut stage, feet, .. } = self;
+        open_gates(&mut stage.bands, &stage.lanes, &event_layout);
+        let lane_spans = lane_spans(trace, &event_layout);
+        let rows = Some(Rc::new(RowLayout { rows, pieces, feet, draw: Layout::scene_of_rows }));
+        Layout { rows, folds: Rc::new(folds), lane_spans, event_layout, ..stage }
+    }
+
+    /// Hides all that the excerpt lacks, and puts the rest in focus.
+    fn folds(&self, session: &dyn Session) -> Folds {
+        let trace = session.trace();
+        let focus = Marks {
+            events: self.excerpt.events().collect(),
+            messages: self.excerpt.messages.keys().copied().collect(),
+            is_story: true,
+            is_authored: true,
+            ..Marks::default()
+        };
+        let mut quiet: Vec<Vec<bool>> =
+            trace.lanes().map(|(_, lane)| vec![true; lane.events.len()]).collect();
+        for &id in focus.events.iter().filter(|&&id| !is_restart(trace, id)) {
+            if let Some(lane) = trace.nodes().index(id.node) {
+                quiet[lane][id.index as usize - 1] = false;
+            }
+        }
+        let summary = |&id| Some((id, summary_of(session, &self.stage.view, id)?));
+        let single = focus.messages.iter().filter_map(summary).collect();
+        Folds { focus: Some(focus), quiet, single, ..Folds::default() }
+    }
+
+    /// Maps each moment to the lowest row that is in use by then.
+    fn axis(&self, pieces: &Pieces, length: f64) -> Axis {
+        let mut rows = pieces.rows.clone();
+        sorted::sort_by_key(&mut rows, |&(at, _)| at);
+        let mut points = vec![((Ns::ZERO, 0), 0.0), (self.rows.after.instant(), 0.0)];
+        let mut lowest = 0.0_f64;
+        for (at, y) in rows {
+            lowest = lowest.max(y * self.stage.view.text_px);
+            points.push((at.instant(), lowest));
+        }
+        points.push((self.rows.end.instant(), length));
+        Axis::warped(Curve::through(points, 0.0), Vec::new())
+    }
+
+    /// Adds an arrow for each stroke, in the same order.
+    fn add_arrows(&self, trace: &Trace, folds: &Folds, pieces: &Pieces, event_layout: &mut EventLayout) {
+        let Layout { view, lanes, .. } = &self.stage;
+        for stroke in &pieces.strokes {
+            let id = stroke.id;
+            let Some((from, record)) = trace.nodes().index(id.node).zip(trace.message(id)) else { continue };
+            let arrow = event_layout.arrow_of(trace, view, lanes, folds, 0.0, (id, from, record));
+
+            let [start, end] =
+                [stroke.line.from, stroke.line.to].map(|(x, y)| (x * view.text_px, y * view.text_px));
+            let [near, far] = [id.node, record.to].map(|node| lanes.across(node).unwrap_or_default());
+            let part = if stroke.way.ends_short() { (end.0 - start.0) / (far - start.0) } else { 1.0 };
+            let (x0, x1) = (start.1, start.1 + (end.1 - start.1) / part);
+            let held = matches!(stroke.way, Way::Leaves { .. });
+            let lift = (start.0 - near, 0.0);
+            event_layout.add_single(Arrow {
+                x0,
+                x1,
+                part,
+                pause: part,
+                held,
+                lift,
+                wait: None,
+                by_hand: false,
+                ..arrow
+            });
+        }
+    }
+}
+
+/// Whether the event is the boot that follows a recovery. The two share one mark.
+fn is_restart(trace: &Trace, id: EventId) -> bool {
+    let kind = |index| trace.event(EventId { index, ..id }).map(|it| it.kind);
+    kind(id.index) == Some(EventKind::Boot) && kind(id.index - 1) == Some(EventKind::Recover)
+}

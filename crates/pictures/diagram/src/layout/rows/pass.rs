@@ -1,0 +1,303 @@
+//! Goes through an excerpt once, and gives each item its row. Nothing later moves it. Lengths are in em.
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::order::Key;
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::trace::Trace;
+use lightcone_sim::{NodeId, Session};
+
+use super::across::Across;
+use super::is_restart;
+use super::pieces::{Bar, Pieces};
+use super::row::{End, Form};
+use super::taken::Taken;
+use crate::content::cast::key_of;
+use crate::content::excerpt::{Excerpt, Item, Sentence};
+
+/// The least height of an arrow, and the least distance between two dots on a lane.
+const HOP: f64 = 1.2;
+const DOT: f64 = 0.7;
+/// The distance between the rows that are tried, and the number of tries.
+const STEP: f64 = 0.2;
+const TRIES: u32 = 45;
+/// The room above and below a move's thin line.
+const AROUND_RULE: f64 = 0.25;
+/// The number of later items among which a row looks for the rest of its round.
+const LOOK_AHEAD: usize = 64;
+
+pub(super) struct Pass<'a> {
+    pub session: &'a dyn Session,
+    pub excerpt: &'a Excerpt,
+    pub across: &'a Across,
+    pub hop: f64,
+    dot: f64,
+    pub pieces: Pieces,
+    pub taken: Taken,
+    /// No later event lies above this row.
+    pub row: f64,
+    /// The present move's thin line. No text reaches above it.
+    pub ceiling: f64,
+    pub margin_floor: f64,
+    /// The row of each round's latest label.
+    pub labelled: Map<usize, f64>,
+    /// The messages whose sender has its row, and whose arrow has not.
+    pub in_flight: Vec<MsgId>,
+    /// The row of each lane's latest mark.
+    pub lanes: Map<NodeId, f64>,
+    /// The notes of the present row that have no room beside their dots.
+    pub margin_notes: Vec<&'a Sentence>,
+    /// The moment of the latest row, if no message led to it.
+    began: Option<Key>,
+    /// Without a margin, the sentences that wait for the arrows beside them to end.
+    waiting: Vec<(Key, &'a Sentence)>,
+}
+
+impl<'a> Pass<'a> {
+    pub fn new(session: &'a dyn Session, excerpt: &'a Excerpt, across: &'a Across, spread: f64) -> Pass<'a> {
+        Pass {
+            session,
+            excerpt,
+            across,
+            hop: HOP * spread,
+            dot: DOT * spread.sqrt(),
+            pieces: Pieces::default(),
+            taken: Taken::default(),
+            row: 0.0,
+            ceiling: 0.0,
+            margin_floor: 0.0,
+            labelled: Map::new(),
+            in_flight: Vec::new(),
+            lanes: Map::new(),
+            margin_notes: Vec::new(),
+            began: None,
+            waiting: Vec::new(),
+        }
+    }
+
+    pub fn trace(&self) -> &'a Trace {
+        self.session.trace()
+    }
+
+    pub fn floor(&self) -> f64 {
+        self.taken.floor().max(self.margin_floor).max(self.row)
+    }
+
+    /// `earlier` says what happened before the excerpt.
+    pub fn run(mut self, earlier: Option<&str>) -> Pieces {
+        if let Some(words) = earlier {
+            self.write_line(self.margin_row(), "episode-detail", words, Key::START);
+        }
+
+        let items = &self.excerpt.items;
+        let mut placed = Set::new();
+        for (index, (at, item)) in items.iter().enumerate() {
+            match item {
+                _ if placed.contains(&index) => continue,
+                Item::Move(title) => self.begin_move(*at, title),
+                Item::Links => self.change_links(*at),
+                Item::Sentence(_) => self.tell(*at, item.sentences(), self.row),
+                Item::Event(..) | Item::End(_) => {
+                    let round = self.round_from(index, &placed);
+                    placed.extend(round.iter().copied());
+                    let ends: Vec<End> = round.into_iter().filter_map(|index| self.end_of(index)).collect();
+                    let y = self.place(&ends, !item.sentences().is_empty());
+                    self.tell(*at, item.sentences(), y);
+                }
+            }
+            if self.in_flight.is_empty() {
+                self.write_waiting();
+            }
+            self.pieces.floors.push((*at, self.floor()));
+        }
+
+        self.write_waiting();
+        self.pieces.length = self.floor() + AROUND_RULE;
+        self.add_bars();
+        self.pieces
+    }
+
+    fn begin_move(&mut self, at: Key, title: &str) {
+        self.write_waiting();
+        let is_first = self.pieces.rules.is_empty() && self.taken.count() == 0;
+        self.ceiling = if is_first { self.margin_floor } else { self.floor() + AROUND_RULE * self.hop / HOP };
+        self.pieces.rules.push((at, self.ceiling));
+        self.pieces.rows.push((at, self.ceiling));
+
+        self.margin_floor = self.ceiling + AROUND_RULE / 2.0;
+        self.row = self.margin_row();
+        self.write_line(self.row, "move-title", title, at);
+        self.began = Some(at);
+    }
+
+    /// A wall begins or ends below all that is drawn.
+    fn change_links(&mut self, at: Key) {
+        self.row = self.row.max(self.taken.floor() + AROUND_RULE);
+        self.pieces.rows.push((at, self.row));
+    }
+
+    fn tell(&mut self, at: Key, sentences: impl IntoIterator<Item = &'a Sentence>, y: f64) {
+        for sentence in sentences {
+            if self.across.margin == 0.0 {
+                self.waiting.push((at, sentence));
+            } else {
+                self.write_sentence(y.max(self.margin_row()), sentence, at);
+            }
+        }
+    }
+
+    fn write_waiting(&mut self) {
+        for (at, sentence) in std::mem::take(&mut self.waiting) {
+            self.write_sentence(self.margin_row(), sentence, at);
+        }
+    }
+
+    fn end_of(&self, index: usize) -> Option<End> {
+        let is_drawn = |id: &MsgId| self.excerpt.messages.contains_key(id);
+        match self.excerpt.items[index] {
+            (at, Item::Event(id, _)) => {
+                Some(End { at, event: Some(id), message: self.trace().received_at(id).find(is_drawn) })
+            }
+            (at, Item::End(id)) => Some(End { at, event: None, message: Some(id) }),
+            _ => None,
+        }
+    }
+
+    /// The item at `first`, and the later ends of its round that can share its row. They may pass other arrivals, but no
+    /// timer, call, fault or outcome.
+    fn round_from(&self, first: usize, placed: &Set<usize>) -> Vec<usize> {
+        let kind = |end: End| {
+            let message = self.excerpt.message(end.message?);
+            let is_sent = message.sender.is_none_or(|event| self.pieces.events.contains_key(&event));
+            let is_stub = message.is_late && end.event.is_some();
+            is_sent.then_some((message.round, is_stub))
+        };
+        let own = self.end_of(first).and_then(kind);
+        let mut round = vec![first];
+        if own.is_none() || !self.excerpt.items[first].1.sentences().is_empty() {
+            return round;
+        }
+
+        let mut busy: Set<_> =
+            self.end_of(first).and_then(|end| end.event).map(|id| id.node).into_iter().collect();
+        for index in (first + 1..self.excerpt.items.len()).take(LOOK_AHEAD).filter(|it| !placed.contains(it))
+        {
+            let is_plain =
+                |end: &End| end.message.is_some() && self.excerpt.items[index].1.sentences().is_empty();
+            let Some(end) = self.end_of(index).filter(is_plain) else { break };
+            if end.event.is_none_or(|id| busy.insert(id.node)) && kind(end) == own {
+                round.push(index);
+            }
+        }
+        round
+    }
+
+    /// Places ends in one row, or else each in its own. If no row is clear for an arrow, it arrives as a late one does.
+    fn place(&mut self, ends: &[End], has_sentence: bool) -> f64 {
+        let mut least = ends.iter().map(|end| self.least_row(end)).fold(self.row, f64::max);
+        if has_sentence && self.across.margin > 0.0 {
+            least = least.max(self.margin_row());
+        }
+
+        let mut found = self.first_clear(ends, least, Form::Whole);
+        if found.is_none() && ends.len() > 1 {
+            return ends.iter().map(|&end| self.place(&[end], false)).fold(least, f64::max);
+        }
+        for form in [Form::MarginNotes, Form::Stub, Form::Tight] {
+            found = found.or_else(|| self.first_clear(ends, least, form));
+        }
+        let y = found.unwrap_or_else(|| {
+            let y = self.floor().max(least) + 2.0 * HOP;
+            self.try_row(ends, y, y - least, Form::Crowded);
+            y
+        });
+
+        for end in ends {
+            self.pieces.rows.push((end.at, y));
+            self.in_flight.retain(|&id| Some(id) != end.message);
+            if let Some(id) = end.event {
+                self.pieces.events.insert(id, y);
+                self.lanes.insert(id.node, y);
+                self.in_flight.extend(self.sent_at(id).collect::<Vec<_>>());
+            }
+        }
+        let notes = std::mem::take(&mut self.margin_notes);
+        self.tell(ends[0].at, notes, y);
+        self.began = ends.first().filter(|end| end.message.is_none()).map(|end| end.at);
+        self.row = self.row.max(y);
+        y
+    }
+
+    fn first_clear(&mut self, ends: &[End], least: f64, form: Form) -> Option<f64> {
+        let extras = (0..TRIES).map(|step| f64::from(step) * STEP);
+        extras
+            .into_iter()
+            .find(|&extra| self.try_row(ends, least + extra, extra, form))
+            .map(|extra| least + extra)
+    }
+
+    /// An event lies a dot after its lane's last event, and a row after its message left.
+    fn least_row(&self, end: &End) -> f64 {
+        let message = end.message.map(|id| self.excerpt.message(id));
+        let left = message.and_then(|it| self.pieces.events.get(&it.sender?)).map_or(0.0, |y| y + self.hop);
+        let Some(id) = end.event else { return left };
+
+        let step = if is_restart(self.trace(), id) { 0.0 } else { self.dot };
+        let on_lane = self.lanes.get(&id.node).map_or(self.dot, |y| y + step);
+        // A timer, a call or a fault comes visibly after what went before, unless they begin together.
+        let is_later = message.is_none() && self.began.is_none_or(|before| before.at < end.at.at);
+        left.max(on_lane).max(if is_later { self.row + step } else { 0.0 })
+    }
+
+    /// The drawn messages that an event sends.
+    pub fn sent_at(&self, event: EventId) -> impl Iterator<Item = MsgId> {
+        let (node, sends) = (event.node, self.trace().sends(event));
+        let [first, last] =
+            [sends.clone().next(), sends.last()].map(|seq| MsgId::new(node, seq.unwrap_or(0)));
+        self.excerpt.messages.range(first..=MsgId { copy: u32::MAX, ..last }).map(|(&id, _)| id)
+    }
+
+    /// Adds the bars of deciding timers, and of calls that overlap.
+    fn add_bars(&mut self) {
+        let trace = self.trace();
+        let row = |id: EventId| self.pieces.events.get(&id).copied();
+        let mut bars = Vec::new();
+        for wait in &self.excerpt.waits {
+            let (x, from) = (self.across.x(wait.set.node), key_of(trace, wait.end));
+            let top = row(wait.set).unwrap_or(0.0);
+            bars.extend(row(wait.end).map(|bottom| Bar { class: "timer-bar", x, top, bottom, from }));
+        }
+
+        let calls = self.excerpt.events().filter_map(|id| {
+            let calls = &trace.lane(id.node)?.ops;
+            let call = calls.get(calls.binary_search_by_key(&id.index, |call| call.invoked).ok()?)?;
+            let bottom = row(EventId { index: call.returned?, ..id })?;
+            Some(Bar {
+                class: "op",
+                x: self.across.x(id.node),
+                top: row(id)?,
+                bottom,
+                from: key_of(trace, id),
+            })
+        });
+        let calls: Vec<Bar> = calls.filter(|call| call.top < call.bottom).collect();
+        let overlaps = |one: &&Bar| {
+            calls.iter().any(|other| other.x != one.x && other.top < one.bottom && one.top < other.bottom)
+        };
+        bars.extend(calls.iter().filter(overlaps).cloned());
+        self.pieces.bars = bars.into_iter().flat_map(|bar| self.interrupted(bar)).collect();
+    }
+
+    /// The parts of a bar between the sentences that lie across the lanes.
+    fn interrupted(&self, mut bar: Bar) -> Vec<Bar> {
+        let mut parts = Vec::new();
+        for (_, ground) in &self.pieces.grounds {
+            if bar.top < ground.y && ground.y < bar.bottom {
+                parts.push(Bar { bottom: ground.y - ground.half.1, ..bar });
+                bar.top = ground.y + ground.half.1;
+            }
+        }
+        parts.push(bar);
+        parts.retain(|part| part.bottom - part.top > DOT / 2.0);
+        parts
+    }
+}

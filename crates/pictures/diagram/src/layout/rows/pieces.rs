@@ -1,0 +1,92 @@
+//! What the pass has placed, in em. Each piece has the moment from which it shows.
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::order::Key;
+use lightcone_sim::sorted::Map;
+
+use crate::base::place::PlacedText;
+use crate::content::state::cells::Cell;
+use crate::layout::geometry::{Area, Line};
+
+#[derive(Debug, Default)]
+pub(crate) struct Pieces {
+    pub events: Map<EventId, f64>,
+    pub strokes: Vec<Stroke>,
+    pub texts: Vec<Text>,
+    pub tallies: Vec<Tally>,
+    pub bars: Vec<Bar>,
+    /// The blank ground behind sentences that lie across the lanes.
+    pub grounds: Vec<(Key, Area)>,
+    /// The thin line above each move.
+    pub rules: Vec<(Key, f64)>,
+    /// The row of each moment that has one.
+    pub rows: Vec<(Key, f64)>,
+    /// The lower edge of all that is drawn by each moment.
+    pub floors: Vec<(Key, f64)>,
+    /// The texts that have found no clear spot.
+    pub unplaced: Vec<String>,
+    pub length: f64,
+}
+
+/// A message's arrow, or one of its two stubs.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Stroke {
+    pub id: MsgId,
+    pub way: Way,
+    pub line: Line,
+    /// The point from which a dashed line leads to a stub.
+    pub joins: Option<(f64, f64)>,
+    pub from: Key,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Way {
+    /// From lane to lane.
+    Whole,
+    /// From the sender to a cross.
+    Lost,
+    /// A late message's stub at its sender. A held one ends in a pause sign.
+    Leaves { is_held: bool },
+    /// A late message's stub at its receiver.
+    Arrives,
+}
+
+impl Way {
+    pub fn ends_short(self) -> bool {
+        matches!(self, Way::Lost | Way::Leaves { .. })
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Text {
+    pub lines: Vec<PlacedText>,
+    pub class: &'static str,
+    pub owner: Owner,
+    pub from: Key,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Owner {
+    Message(MsgId),
+    Event(EventId),
+    Margin,
+}
+
+#[derive(Debug)]
+pub(crate) struct Tally {
+    pub cell: Cell,
+    /// Its left edge and its middle.
+    pub at: (f64, f64),
+    pub event: EventId,
+    pub from: Key,
+}
+
+/// A stretch of a lane during which a call is open, or a deciding timer runs.
+#[derive(Clone, Debug)]
+pub(crate) struct Bar {
+    pub class: &'static str,
+    pub x: f64,
+    pub top: f64,
+    pub bottom: f64,
+    pub from: Key,
+}
