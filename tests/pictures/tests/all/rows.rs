@@ -40,13 +40,17 @@ fn position(scene: &Scene, wanted: &str) -> (f64, f64) {
 
 /// The path and the text of each demo.
 fn demos() -> Vec<(String, String)> {
-    let files = |folder: &Path| fs::read_dir(folder).into_iter().flatten().map(|file| file.unwrap().path());
+    let files =
+        |folder: &Path| fs::read_dir(folder).into_iter().flatten().map(|file| file.expect("a file").path());
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/demos");
     let paths = files(&folder).flat_map(|protocol| Vec::from_iter(files(&protocol)));
     let mut demos: Vec<_> = paths
         .filter(|path| path.extension().is_some_and(|it| it == "moves"))
         .map(|path| {
-            (path.strip_prefix(&folder).unwrap().display().to_string(), fs::read_to_string(path).unwrap())
+            (
+                path.strip_prefix(&folder).expect("a demo").display().to_string(),
+                fs::read_to_string(path).expect("its text"),
+            )
         })
         .collect();
     demos.sort();
