@@ -196,6 +196,11 @@ fn warn_about_size(
             streams.err,
             "{warning}. Choose a larger size, draw a part of the run with --from and --to, or use --overview."
         )?;
+    } else if layout.lacks_evidence() {
+        writeln!(
+            streams.err,
+            "The picture has no room for all of the evidence. Choose a larger size, or several slides with --pages."
+        )?;
     } else if picture.size.is_none() && picture.width.is_none() && layout.length() > LONG_PX {
         writeln!(
             streams.err,

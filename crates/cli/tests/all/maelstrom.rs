@@ -69,7 +69,7 @@ fn each_run_is_saved_and_the_last_is_the_latest() {
 #[test]
 fn analyze_judges_a_saved_run_by_its_own_flags() {
     needs_node!();
-    let flags = "-w txn-list-append --consistency-models read-uncommitted --nemesis partition --op-limit 9 --bin node";
+    let flags = "-w txn-list-append --consistency-models read-uncommitted --nemesis partition --op-limit 9 --seed 1 --bin node";
     let (mut command, folder) = test("analyze", flags);
     let store = folder.join("store");
     let analyze = |words: &[&str]| {

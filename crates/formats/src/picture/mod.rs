@@ -338,8 +338,8 @@ impl PictureLayout {
         } else {
             self.layout.scene(session, &frame)
         };
-        // An exported picture shows the state of every lane.
-        if let Some(tail) = self.layout.state(session, now, (0.0, f64::INFINITY)) {
+        // A part of a picture has the states of its first lanes only, and an export needs all.
+        if let Some(tail) = frame.window.and_then(|_| self.layout.state(session, now, (0.0, f64::INFINITY))) {
             scene.heads.pop();
             scene.heads.push(tail);
         }

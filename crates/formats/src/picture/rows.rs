@@ -1,6 +1,6 @@
 //! Lays out a run's story in rows, as a picture in which time runs down.
 
-use lightcone_diagram::{AUTO_STATE, Height, Layout, Rows};
+use lightcone_diagram::{AUTO_STATE, Fit, Height, Layout, Rows, Selected};
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
@@ -12,38 +12,51 @@ use super::{Picture, PictureLayout, Screen, fit};
 const NATURAL_WIDTH_EM: f64 = 72.0;
 
 impl Screen {
-    /// Whether this screen's story is drawn in rows. States, answers, a selection and a failure's evidence have columns.
+    /// Whether this screen's story is drawn in rows. States have columns.
     pub fn has_rows(&self, session: &dyn Session) -> bool {
-        !self.shows_states
-            && self.question.is_none()
-            && self.selected.is_none()
-            && self.failure(session).is_none()
-            && Rows::serves(session, &self.picture.sized_view())
+        !self.shows_states && Rows::serves(session, &self.picture.sized_view())
     }
 
-    /// Lays out the story of the moments after `after` and up to `end`. A picture of a fixed size folds its earliest moves
-    /// away until the rest fits. With `is_revealed`, it is for slides that show it at earlier moments too.
+    /// Lays out the story of the moments after `after` and up to `end`. A picture of a fixed size folds moves away until the
+    /// rest fits. With `told`, it is for the slides that follow that moment, and reveal it.
     pub fn lay_rows(
         &self,
         session: &dyn Session,
         story: &Story,
         after: Key,
         end: Key,
-        is_revealed: bool,
+        told: Option<Key>,
     ) -> PictureLayout {
         let height = match self.picture.size.room() {
             None => Height::Any,
             Some((_, false)) => Height::AtMost,
             Some((_, true)) => Height::Exactly,
         };
-        let rows = Rows { after, end, height, ink: self.ink, is_revealed };
-        self.lay_by(session, |picture| picture.lay_rows(session, story, rows))
+        let rows = Rows {
+            after,
+            told: told.unwrap_or(end),
+            end,
+            height,
+            ink: self.ink,
+            is_revealed: told.is_some(),
+        };
+        self.lay_by(session, |picture| picture.lay_rows(session, story, rows, self.selected))
     }
 }
 
 impl Picture {
-    fn lay_rows(&self, session: &dyn Session, story: &Story, rows: Rows) -> PictureLayout {
+    fn lay_rows(
+        &self,
+        session: &dyn Session,
+        story: &Story,
+        rows: Rows,
+        selected: Option<Selected>,
+    ) -> PictureLayout {
         let mut view = self.sized_view();
+        view.unfolded.extend(selected.and_then(|selected| match selected {
+            Selected::Event(id) => Some(id),
+            Selected::Message(id) => session.trace().sender(id),
+        }));
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
         let room = self.size.room();
         let mut space = fit::frame(session, &view, room, None);
@@ -65,8 +78,13 @@ impl Picture {
 }
 
 impl PictureLayout {
-    /// The moment after which the picture begins.
-    pub fn start(&self) -> Key {
-        self.ends.0
+    /// Whether a story in rows holds its news and their causes with room to spare, in type of the full size.
+    pub fn is_roomy(&self) -> bool {
+        self.layout.fit() == Some(Fit::Roomy) && self.text_px() >= self.layout.view().text_px - 0.01
+    }
+
+    /// Whether a story in rows has had to fold away a part of the evidence of a violation, a failure or an answer.
+    pub fn lacks_evidence(&self) -> bool {
+        self.layout.fit() == Some(Fit::LacksEvidence)
     }
 }

@@ -61,7 +61,7 @@ impl Screen {
 
         if self.has_rows(session) {
             // Rows never squeeze, so many lanes on narrow paper would shrink the type.
-            let rows = self.lay_rows(session, story, telling.from, telling.now, false);
+            let rows = self.lay_rows(session, story, telling.from, telling.now, None);
             if rows.text_px() >= rows.layout.view().text_px - 0.01 {
                 return rows;
             }

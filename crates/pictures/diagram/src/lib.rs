@@ -56,7 +56,7 @@ pub use content::status::{clock_error, clock_words};
 pub use content::{critical, differences, focus, groups, search, slower, table};
 pub use layout::Layout;
 pub use layout::bar_scale::Scale;
-pub use layout::rows::{Height, Rows};
+pub use layout::rows::{Fit, Height, Rows};
 pub use layout::story::focused::NoBoard;
 pub use layout::story::{Column, Fold, Telling};
 pub use layout::walk::Direction;

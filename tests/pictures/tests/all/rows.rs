@@ -21,7 +21,7 @@ fn screen(size: Size) -> Screen {
 fn lay(session: &dyn Session, size: Size) -> PictureLayout {
     let screen = screen(size);
     let story = screen.story(session).filter(|_| screen.has_rows(session)).expect("a story in rows");
-    screen.lay_rows(session, &story, Key::START, end(session), false)
+    screen.lay_rows(session, &story, Key::START, end(session), None)
 }
 
 fn picture(text: &str, size: Size) -> Scene {

@@ -81,7 +81,8 @@ impl Layout {
     }
 
     pub(crate) fn scene_of_rows(&self, rows: &RowLayout, session: &dyn Session, frame: &Frame) -> Scene {
-        let moment = self.moment(session, frame.now);
+        let related = self.related(session, frame.selected);
+        let moment = Moment { related: related.as_deref(), ..self.moment(session, frame.now) };
         let window = frame.window.unwrap_or((0.0, self.event_layout.length));
         let [mut body, mut heads] = [(); 2].map(|()| Painter {
             layout: self,
@@ -245,8 +246,14 @@ impl Painter<'_> {
         let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
         self.now("episodes", &|pen| {
             rows.ground(pen);
+            rows.latest_outcome(pen);
             axis::lanes_ahead(pen, layout, moment);
         });
+        if let Some(related) = moment.related {
+            self.now(LayerKind::Cones.name(), &|pen| {
+                cones::cones(pen, layout, moment.trace, related, moment.now)
+            });
+        }
         for chunk in layout.chunks_in(self.window) {
             self.still("bands", chunk, true, false, &|pen| {
                 bands::draw(pen, moment, &layout.bands, event_layout, chunk)
@@ -259,6 +266,7 @@ impl Painter<'_> {
         self.now(LayerKind::Arrows.name(), &|pen| {
             rows.joins(pen);
             rows.arrows(pen);
+            rows.in_flight(pen);
         });
         for chunk in layout.chunks_in(self.window) {
             self.still("marks", chunk, true, true, &|pen| {
@@ -266,6 +274,7 @@ impl Painter<'_> {
             });
         }
         self.now("faults", &|pen| rows.rings(pen));
+        self.now("selection", &|pen| selection(pen, layout, moment));
         self.now(LayerKind::Labels.name(), &|pen| rows.texts(pen));
     }
 

@@ -7,6 +7,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{EventKind, Trace};
 
+use super::Span;
 use crate::base::ink::Ink;
 use crate::base::view::View;
 use crate::content::background::broadcast;
@@ -26,8 +27,15 @@ pub(super) struct Chosen {
     pub waits: Vec<Wait>,
 }
 
-/// The moments at which an episode or a move ends, after `after` and before `end`.
-pub(crate) fn borders(session: &dyn Session, story: &Story, ink: Ink, after: Key, end: Key) -> Vec<Key> {
+/// Cuts a span at `borders`.
+pub(crate) fn sections(span: Span, borders: Vec<Key>) -> impl Iterator<Item = Span> {
+    let ends = borders.into_iter().chain([span.end]);
+    ends.scan(span.after, |after, end| Some(Span { after: std::mem::replace(after, end), end }))
+}
+
+/// The moments within a span at which an episode or a move ends.
+pub(crate) fn borders(session: &dyn Session, story: &Story, ink: Ink, span: Span) -> Vec<Key> {
+    let Span { after, end } = span;
     let episodes = story.episodes(end);
     let first = episodes.partition_point(|it| it.end() <= after).saturating_sub(1);
     let of_episodes = (first..episodes.len())
@@ -38,15 +46,16 @@ pub(crate) fn borders(session: &dyn Session, story: &Story, ink: Ink, after: Key
 }
 
 impl Chosen {
-    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, after: Key, end: Key) -> Chosen {
+    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, spans: &[Span]) -> Chosen {
         let trace = session.trace();
-        let episodes = story.episodes(end);
         let mut chosen = Chosen::default();
-        let mut start = after;
-        for border in borders(session, story, ink, after, end).into_iter().chain([end]) {
-            let own = episodes.partition_point(|it| it.end() <= start)
-                ..episodes.partition_point(|it| it.end() <= border);
-            let mut cast = Cast::kept(session, story, (&view.unfolded, ink), start, border);
+        let Some(last) = spans.last() else { return chosen };
+        let episodes = story.episodes(last.end);
+        for section in spans.iter().flat_map(|&span| sections(span, borders(session, story, ink, span))) {
+            let Span { after, end } = section;
+            let own = episodes.partition_point(|it| it.end() <= after)
+                ..episodes.partition_point(|it| it.end() <= end);
+            let mut cast = Cast::kept(session, story, (&view.unfolded, ink), after, end);
             for &episode in
                 episodes.iter().take(own.end + NEIGHBOURS).skip(own.start.saturating_sub(NEIGHBOURS))
             {
@@ -58,14 +67,13 @@ impl Chosen {
                 cast.add_wait(trace, &wait);
                 chosen.waits.push(wait);
             }
-            cast.add_extras(session, story, start, episodes[own.clone()].iter().map(|it| it.rank()).max());
-            chosen.add_section(session, &cast, &episodes[own], border);
-            start = border;
+            cast.add_extras(session, story, after, episodes[own.clone()].iter().map(|it| it.rank()).max());
+            chosen.add_section(session, &cast, &episodes[own], end);
         }
 
         let ends = chosen.waits.iter().flat_map(|wait| [wait.set, wait.end]);
         chosen.events.extend(ends.map(|id| (key_of(trace, id), id)).collect::<Vec<_>>());
-        chosen.complete(session, view, after, end);
+        chosen.complete(session, view, spans, last.end);
         chosen
     }
 
@@ -108,11 +116,11 @@ impl Chosen {
     }
 
     /// Adds the events at both ends of each message, and the message that caused each event.
-    fn complete(&mut self, session: &dyn Session, view: &View, after: Key, end: Key) {
+    fn complete(&mut self, session: &dyn Session, view: &View, spans: &[Span], end: Key) {
         let trace = session.trace();
         let is_shown = |event: &EventId| {
             let at = key_of(trace, *event);
-            after < at && at <= end && !view.hidden_nodes.contains(&event.node)
+            spans.iter().any(|span| span.has(at)) && !view.hidden_nodes.contains(&event.node)
         };
         let has_arrow = |id: &MsgId| {
             let nodes = [Some(id.node), trace.message(*id).map(|it| it.to)];

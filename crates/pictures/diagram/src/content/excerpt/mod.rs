@@ -13,7 +13,7 @@ use lightcone_sim::trace::FateKind;
 use lightcone_sim::{NodeId, Session};
 
 use self::marks::Chosen;
-pub(crate) use self::marks::borders;
+pub(crate) use self::marks::{borders, sections};
 use crate::base::ink::Ink;
 use crate::base::view::{Labels, View};
 use crate::content::borders::end_of_move;
@@ -22,6 +22,19 @@ use crate::content::waits::Wait;
 
 /// A message is late if more than so many other marks lie between its two ends.
 const MAX_MARKS_IN_FLIGHT: usize = 40;
+
+/// The moments after `after` and up to `end`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Span {
+    pub after: Key,
+    pub end: Key,
+}
+
+impl Span {
+    pub fn has(self, at: Key) -> bool {
+        self.after < at && at <= self.end
+    }
+}
 
 #[derive(Debug)]
 pub(crate) struct Excerpt {
@@ -36,6 +49,8 @@ pub(crate) struct Excerpt {
 pub(crate) enum Item {
     /// The start of a move, with its title.
     Move(String),
+    /// The end of a part that is folded away, with the last thing that happened in it.
+    Fold(String),
     /// An event, and the sentences that stand level with it.
     Event(EventId, Vec<Sentence>),
     /// The end of an arrow at no event: a cross, a lane that is down, or the stub of a late message.
@@ -86,24 +101,28 @@ pub(crate) struct Message {
     pub round: usize,
     /// `None` if the event lies before the excerpt.
     pub sender: Option<EventId>,
-    /// Whether it is drawn as a stub at each end: it outlasts its move, or the excerpt.
+    /// Whether it is drawn as a stub at each end: it outlasts its move, or the excerpt lacks one of its ends.
     pub is_late: bool,
+    /// Whether the excerpt has the event that handles it.
+    pub arrives: bool,
 }
 
 impl Excerpt {
-    /// The excerpt of the moments after `after` and up to `end`.
-    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, after: Key, end: Key) -> Excerpt {
+    /// The excerpt of `spans`, which are in order. All before and between them is folded away.
+    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, spans: &[Span]) -> Excerpt {
         let trace = session.trace();
-        let chosen = Chosen::of(session, story, view, ink, after, end);
-        let mut items: Vec<(Key, Item)> = sentences::moves(trace, after, end).collect();
+        let end = spans.last().map_or(Key::START, |last| last.end);
+        let chosen = Chosen::of(session, story, view, ink, spans);
+        let mut items: Vec<(Key, Item)> = spans.iter().flat_map(|&it| sentences::moves(trace, it)).collect();
+        items.extend(sentences::folds(session, story, spans));
         items.extend(chosen.events.iter().map(|(&at, &id)| (at, Item::Event(id, Vec::new()))));
         items.extend(chosen.link_changes.iter().map(|&at| (at, Item::Links)));
 
         let mut excerpt = Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() };
         excerpt.add_messages(session, view, &chosen, end);
         sorted::sort_by_key(&mut excerpt.items, |(at, _)| *at);
-        excerpt.add_sentences(session, story, after, end);
-        excerpt.add_notes(session, &chosen);
+        spans.iter().for_each(|&span| excerpt.add_sentences(session, story, span));
+        excerpt.add_notes(session, view, &chosen);
         Excerpt { waits: chosen.waits, ..excerpt }
     }
 
@@ -128,8 +147,10 @@ impl Excerpt {
                 (None, FateKind::ToCrashed) => Key::fate(record.fate.at, record.to, id),
                 (None, _) => NEVER,
             };
+            let arrives = handler.is_some_and(|event| chosen.has(trace, event));
             let is_late = sender.is_none()
                 || over > last
+                || handler.is_some() && !arrives
                 || marks_until(over) > marks_until(sent) + MAX_MARKS_IN_FLIGHT;
 
             // An arrow without an event at its end stands among the arrivals of its round.
@@ -143,7 +164,7 @@ impl Excerpt {
             let count = rounds.len();
             let origin = sender.map(|event| chosen.origin(trace, event));
             let round = *rounds.get_or_insert((words.clone(), origin), count);
-            self.messages.insert(id, Message { to: record.to, words, round, sender, is_late });
+            self.messages.insert(id, Message { to: record.to, words, round, sender, is_late, arrives });
         }
     }
 

@@ -3,23 +3,27 @@
 use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
+use lightcone_sim::scenario::moves::PlayedMove;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{Cause, EventKind, Trace};
 use lightcone_sim::{Action, NodeId, Session};
 
 use super::marks::Chosen;
-use super::{Excerpt, Item, Note, Sentence};
+use super::{Excerpt, Item, Note, Sentence, Span};
+use crate::base::view::View;
 use crate::content::cast::{key_of, sent};
 use crate::content::event_words;
 use crate::content::names::{name_of, name_of_cut};
+use crate::content::stamps::stamp;
 use crate::content::state::decisions::decisions_at;
 
-/// The moves that act after `after` and begin by `end`. Those that begin together share a title.
-pub(super) fn moves(trace: &Trace, after: Key, end: Key) -> impl Iterator<Item = (Key, Item)> {
+/// The moves that act within a span. Those that begin together share a title.
+pub(super) fn moves(trace: &Trace, Span { after, end }: Span) -> impl Iterator<Item = (Key, Item)> {
     let all: Vec<_> = trace.move_columns().take_while(|moves| moves[0].start() <= end).collect();
     let first = all.partition_point(|moves| moves[0].just_before() <= after).saturating_sub(1);
-    let titled =
-        all.into_iter().skip(first).flat_map(|moves| moves.chunk_by(|one, next| one.start() == next.start()));
+    let together =
+        move |one: &PlayedMove, next: &PlayedMove| one.start().max(after) == next.start().max(after);
+    let titled = all.into_iter().skip(first).flat_map(move |moves| moves.chunk_by(together));
     titled.filter_map(move |moves| {
         let titles: Vec<&str> =
             moves.iter().map(|it| it.title.as_str()).filter(|it| !it.is_empty()).collect();
@@ -28,9 +32,34 @@ pub(super) fn moves(trace: &Trace, after: Key, end: Key) -> impl Iterator<Item =
     })
 }
 
+/// A line for each folded part: its last outcome, or else its last move.
+pub(super) fn folds(session: &dyn Session, story: &Story, spans: &[Span]) -> Vec<(Key, Item)> {
+    let ends = [Key::START].into_iter().chain(spans.iter().map(|span| span.end));
+    let folded = ends.zip(spans).map(|(after, next)| Span { after, end: next.after });
+    let line = |(index, fold): (usize, Span)| {
+        let outcome = story.episodes(fold.end).pop().filter(|it| fold.has(it.end()));
+        let last_move = session.trace().moves_until(fold.end).last().filter(|it| fold.has(it.start()));
+        let words = outcome
+            .map(|it| it.heading(session).statement().to_string())
+            .or(last_move.map(|it| it.title.clone()));
+        let opening = if index == 0 { "Earlier" } else { "Meanwhile" };
+        Some((fold.end, Item::Fold(format!("{opening}: {}", words.filter(|it| !it.is_empty())?))))
+    };
+    folded.enumerate().filter_map(line).collect()
+}
+
 impl Excerpt {
-    pub(super) fn add_sentences(&mut self, session: &dyn Session, story: &Story, after: Key, end: Key) {
-        let trace = session.trace();
+    pub(super) fn add_sentences(&mut self, session: &dyn Session, story: &Story, span: Span) {
+        let (trace, Span { after, end }) = (session.trace(), span);
+        for entry in session.scenario().script.iter().filter(|_| !trace.has_moves()) {
+            let at = Key::end_of(entry.at);
+            if let (Action::Load { percent, .. }, true) = (&entry.action, span.has(at)) {
+                self.add_sentence(
+                    at,
+                    Sentence { detail: format!("load {percent} %"), ..Sentence::default() },
+                );
+            }
+        }
         // The titles of moves name their faults.
         for &(at, event) in story.faults(end).iter().filter(|(at, _)| *at > after && !trace.has_moves()) {
             if let Some(detail) = link_change(session, event) {
@@ -57,8 +86,9 @@ impl Excerpt {
         }
     }
 
-    pub(super) fn add_notes(&mut self, session: &dyn Session, chosen: &Chosen) {
+    pub(super) fn add_notes(&mut self, session: &dyn Session, view: &View, chosen: &Chosen) {
         let trace = session.trace();
+        let mut clocks = None;
         for &id in chosen.events.values() {
             let plain = |words| ("back-word", words);
             let is_timed = chosen.waits.iter().any(|wait| wait.end == id && wait.set.node == id.node);
@@ -73,8 +103,10 @@ impl Excerpt {
             // An arrow from a node to itself is too short to carry its label.
             let own =
                 trace.received_at(id).filter(|it| it.node == id.node).filter_map(|it| self.messages.get(&it));
-            let all = cause
+            let all = stamp(session, &mut clocks, id, view.stamps, trace.nodes().iter())
+                .map(|words| ("stamp", words))
                 .into_iter()
+                .chain(cause)
                 .chain(own.filter(|it| !it.words.is_empty()).map(|it| ("label in-story", it.words.clone())))
                 .chain(self.call_words(session, id).map(|words| ("label client", words)))
                 .chain(event_words::deletion(session, id).map(|words| ("fault-word", words)))
@@ -125,7 +157,7 @@ fn of_episode(session: &dyn Session, episode: Episode<'_>) -> Sentence {
         Some(violation) => (heading.title, session.scenario().named(violation.text.clone())),
         None => (title, heading.detail),
     };
-    Sentence { title, detail, is_violation, tally, from: Some(episode.end()) }
+    Sentence { title, detail, is_violation, tally, from: Some(episode.moment(session).min(episode.end())) }
 }
 
 /// The name of the timer that fires at an event, unless a move has fired it.

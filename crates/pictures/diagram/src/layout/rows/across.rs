@@ -3,11 +3,11 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted;
 use lightcone_sim::trace::{Instant, Trace};
-use lightcone_sim::{NodeId, Ns, Session};
+use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
 use crate::base::text::{BOLD, LONG_WORD, width};
 use crate::base::view::View;
-use crate::content::excerpt::{Excerpt, Item};
+use crate::content::excerpt::Excerpt;
 use crate::content::names::name_of;
 use crate::content::sides::{lane_order_for, partitions_until};
 use crate::layout::bands::Band;
@@ -18,6 +18,8 @@ use crate::layout::names;
 const LEAST_WIDTH_WITH_MARGIN: f64 = 42.0;
 /// The margin's least and greatest share of the width.
 const MARGIN_SHARE: (f64, f64) = (0.22, 0.36);
+/// The room beside an outer lane, for its state and its notes, in gaps.
+const OUTSIDE: f64 = 0.5;
 /// The margin grows only while the gaps between lanes stay this wide.
 const AMPLE_GAP: f64 = 9.0;
 const MAX_GAP: f64 = 16.0;
@@ -41,11 +43,12 @@ pub(super) struct Across {
     pub width: f64,
 }
 
-#[derive(Clone, Copy, Debug)]
-struct Wall {
-    left: f64,
-    right: f64,
-    from: Instant,
+#[derive(Debug)]
+pub(super) struct Wall {
+    pub left: f64,
+    pub right: f64,
+    pub words: String,
+    pub from: Instant,
     to: Instant,
 }
 
@@ -104,21 +107,13 @@ impl Across {
         let steps: Vec<f64> =
             order.windows(2).map(|pair| if is_walled(pair) { WALLED } else { 1.0 }).collect();
 
-        // The outer lanes need room beside them for their states and their notes.
-        let has_notes = |node: NodeId| excerpt.notes.values().flatten().any(|note| note.node == node);
-        let [before, after] = [order.first(), order.last()].map(|node| match node {
-            Some(&node) if has_notes(node) => 0.7,
-            Some(node) if node.is_client() => 0.35,
-            _ => 0.5,
-        });
-        let gaps = before + steps.iter().sum::<f64>() + after;
-
-        let margin = margin(excerpt, room, gaps);
+        let gaps = steps.iter().sum::<f64>() + 2.0 * OUTSIDE;
+        let margin = margin(room, gaps);
         let least = least_gap(session, excerpt, &order);
         let least = if steps.contains(&WALLED) { least.max((2.0 * least + WALL) / WALLED) } else { least };
         let gap = ((room - margin) / gaps).min(MAX_GAP).max(least);
         let width = room.max(margin + gaps * gap);
-        let mut x = (margin + width - gaps * gap) / 2.0 + before * gap;
+        let mut x = (margin + width - gaps * gap) / 2.0 + OUTSIDE * gap;
         let mut lanes = Vec::new();
         for (&node, step) in order.iter().zip(steps.iter().chain([&0.0])) {
             lanes.push((node, x));
@@ -138,12 +133,14 @@ impl Across {
         )
     }
 
-    pub fn add_walls(&mut self, bands: &[Band], em: f64) {
-        for band in bands.iter().filter(|band| band.kind.is_partition()) {
+    pub fn add_walls(&mut self, scenario: &Scenario, bands: &[Band], em: f64) {
+        for band in bands {
+            let Some(words) = wall_words(scenario, band, &self.lanes) else { continue };
             let between = band.strips.iter().filter(|strip| strip.lanes.0 != strip.lanes.1);
             self.walls.extend(between.map(|it| Wall {
                 left: it.near / em,
                 right: it.far / em,
+                words: words.clone(),
                 from: band.from,
                 to: band.to,
             }));
@@ -154,7 +151,7 @@ impl Across {
         self.lanes.iter().find(|(own, _)| *own == node).map_or(self.margin, |&(_, x)| x)
     }
 
-    fn walls_at(&self, now: Key) -> impl Iterator<Item = &Wall> {
+    pub fn walls_at(&self, now: Key) -> impl Iterator<Item = &Wall> {
         self.walls.iter().filter(move |wall| (wall.from..wall.to).contains(&now.instant()))
     }
 
@@ -177,20 +174,32 @@ impl Across {
     }
 }
 
-/// The margin holds its longest sentence in one line, if the lanes can spare the room.
-fn margin(excerpt: &Excerpt, room: f64, gaps: f64) -> f64 {
-    let widths = excerpt.items.iter().flat_map(|(_, item)| {
-        let sentences = item.sentences().iter().map(|it| {
-            width(&it.title, BOLD) + width(&it.detail, 1.0) + if it.tally.is_some() { 6.0 } else { 0.3 }
-        });
-        sentences.chain(if let Item::Move(title) = item { Some(width(title, BOLD)) } else { None })
-    });
-    let wanted = (widths.fold(0.0, f64::max) + 2.5).min(room - gaps * AMPLE_GAP);
+/// The margin takes what the lanes can spare. It does not depend on the sentences, so that no new one moves a lane.
+fn margin(room: f64, gaps: f64) -> f64 {
     if room < LEAST_WIDTH_WITH_MARGIN {
         0.0
     } else {
-        wanted.clamp(room * MARGIN_SHARE.0, room * MARGIN_SHARE.1)
+        (room - gaps * AMPLE_GAP).clamp(room * MARGIN_SHARE.0, room * MARGIN_SHARE.1)
     }
+}
+
+/// A partition that leaves a server out names the links that it cuts. Its wall alone would suggest more.
+fn wall_words(scenario: &Scenario, band: &Band, lanes: &[(NodeId, f64)]) -> Option<String> {
+    let entry = scenario.script.iter().find(|entry| entry.id == band.entry)?;
+    let Action::Partition { groups, one_way, .. } = &entry.action else { return None };
+    let is_named = |node: &NodeId| node.is_client() || groups.iter().any(|side| side.contains(node));
+    if !one_way && lanes.iter().all(|(node, _)| is_named(node)) {
+        return Some("partition".to_owned());
+    }
+
+    let names = |side: &Vec<NodeId>| {
+        let servers = side.iter().filter(|node| !node.is_client() || side.iter().all(|it| it.is_client()));
+        Vec::from_iter(servers.map(|&node| name_of(scenario, node))).join(", ")
+    };
+    Some(format!(
+        "cuts {}",
+        Vec::from_iter(groups.iter().map(names)).join(if *one_way { " → " } else { " from " })
+    ))
 }
 
 /// A gap holds the longest word of any label, and the name of any lane.

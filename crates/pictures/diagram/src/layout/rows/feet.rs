@@ -9,7 +9,7 @@ use super::across::Across;
 use crate::base::text::{BOLD, LEADING, wrap};
 use crate::content::state::cells::{Cell, Order};
 use crate::content::state::survey::Subject;
-use crate::content::status::tells_clocks;
+use crate::content::status::{clock_words, tells_clocks};
 use crate::layout::Layout;
 use crate::layout::tail::cells::{LINE, height_of, wide};
 
@@ -89,7 +89,8 @@ fn role_lines(stage: &Layout, session: &dyn Session, node: NodeId, room: f64) ->
     let lines = statuses.map(|status| wrap(&session.role_words(status), BOLD, room).len()).max().unwrap_or(1);
     let is_stale = stage.stales.iter().any(|stale| Some(stale.lane) == trace.nodes().index(node));
     let end = Key::end_of(trace.reached());
-    let has_clock = tells_clocks(trace, &stage.view) && Skew::has_begun(trace, end);
+    let has_clock = tells_clocks(trace, &stage.view)
+        && (Skew::has_begun(trace, end) || !clock_words(trace, node, end).is_empty());
     let is_odd = trace.lane(node).is_some_and(|lane| {
         lane.events.iter().any(|it| matches!(it.kind, EventKind::Pause | EventKind::Byzantine))
     });

@@ -26,6 +26,8 @@ pub(super) struct Spot<'a> {
 pub(super) enum Side {
     Above,
     Below,
+    /// Level, before the start of a very short arrow.
+    AtStart,
     /// Level, below the arrow's end: for an arrow that is too short or too steep.
     AtEnd,
 }
@@ -44,8 +46,10 @@ pub(super) fn forms(words: &str, room: f64) -> Vec<Vec<String>> {
 
 /// The spots within `bay` for an arrow's label.
 pub(super) fn spots(arrow: Line, bay: (f64, f64), side: Side, lines: &[String]) -> Vec<Spot<'_>> {
-    if side != Side::AtEnd {
-        return along(arrow, bay, side, lines).collect();
+    match side {
+        Side::Above | Side::Below => return along(arrow, bay, side, lines).collect(),
+        Side::AtStart => return beside(arrow.from, bay, lines).collect(),
+        Side::AtEnd => {}
     }
 
     let half = half_size(lines);

@@ -8,10 +8,10 @@
 //!   x=1 is committed  ●●|○        |              o<----ok 1-----|
 //! ```
 //!
-//! 1. `content/excerpt` chooses the marks, and gives each text its words.
+//! 1. `folding.rs` chooses the parts of the run that fit. `content/excerpt` chooses their marks, and gives each text its words.
 //! 2. `across.rs` divides the width among the margin and the lanes, and `feet.rs` makes room for roles and states.
 //! 3. `pass.rs` goes through the excerpt once. It puts each event into the first row in which its arrow and its texts are
-//!    clear of all that is there (`row.rs`, `taken.rs`). `labels.rs` finds a text's spot in that row, and `margin.rs` writes the
+//!    clear of all that is there (`row.rs`, `taken.rs`). `texts.rs` finds a text's spot among those of `labels.rs`, and `margin.rs` writes the
 //!    sentences.
 //!
 //! Nothing depends on the playhead: each piece has the moment from which it shows. The pass works in em, with x across the
@@ -19,12 +19,14 @@
 
 mod across;
 pub(crate) mod feet;
+mod folding;
 mod labels;
 mod margin;
 mod pass;
 pub(crate) mod pieces;
 mod row;
 mod taken;
+mod texts;
 
 use std::rc::Rc;
 
@@ -36,12 +38,13 @@ use lightcone_sim::{Ns, Session, sorted};
 
 use self::across::Across;
 use self::feet::Feet;
+use self::folding::{Claim, Folding};
 use self::pass::Pass;
 use self::pieces::{Pieces, Way};
 use crate::base::ink::Ink;
 use crate::base::scene::Scene;
-use crate::base::view::{Flow, Frame, Space, Stamps, TimeScale, View};
-use crate::content::excerpt::{Excerpt, borders};
+use crate::base::view::{Flow, Frame, Space, TimeScale, View};
+use crate::content::excerpt::{Excerpt, Span};
 use crate::content::focus::Marks;
 use crate::content::fold::{Folds, summary_of};
 use crate::content::stale::stales;
@@ -55,11 +58,11 @@ use crate::layout::{Layout, sane};
 /// With more lanes, a gap between two is too narrow for a label.
 const MAX_LANES: usize = 10;
 
-/// A picture begins at most so many moves and episodes before its end.
-const MAX_SECTIONS: usize = 60;
-
 /// The factors by which a short run may spread to fill its picture.
 const SPREADS: [f64; 5] = [3.2, 2.4, 1.9, 1.5, 1.2];
+
+/// A slide folds old moves away until it can spread this far. Flatter arrows are hard to follow from the back of a room.
+const SLIDE_SPREAD: f64 = SPREADS[3];
 
 /// The height of the lanes' names, in em.
 const HEADS: f64 = 1.9;
@@ -69,6 +72,8 @@ const HEADS: f64 = 1.9;
 pub struct Rows {
     /// The picture tells the moments after this one. It begins later if its height demands that.
     pub after: Key,
+    /// The reader knows the story up to here. What follows is the news, which folds last.
+    pub told: Key,
     pub end: Key,
     pub height: Height,
     /// The kinds of marks that an author asks for.
@@ -88,12 +93,23 @@ pub enum Height {
     Exactly,
 }
 
+/// How well a picture in rows holds its story.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fit {
+    /// The news and their causes fit with room to spare.
+    Roomy,
+    Tight,
+    /// A part of the evidence of a violation, a failure or an answer is folded away.
+    LacksEvidence,
+}
+
 /// The part of a [`Layout`] that only rows have.
 #[derive(Debug)]
 pub(crate) struct RowLayout {
     pub rows: Rows,
     pub pieces: Pieces,
     pub feet: Feet,
+    fit: Fit,
     /// Draws the rows. Through a pointer, that code stays in the page's chunk for exports, and out of its first view.
     pub draw: fn(&Layout, &RowLayout, &dyn Session, &Frame) -> Scene,
 }
@@ -103,7 +119,6 @@ impl Rows {
     pub fn serves(session: &dyn Session, view: &View) -> bool {
         let trace = session.trace();
         view.flow == Flow::TopToBottom
-            && view.stamps == Stamps::None
             && trace.viewer().is_none()
             && across::nodes(trace, view).len() <= MAX_LANES
     }
@@ -116,7 +131,6 @@ struct Plan {
     across: Across,
     stage: Layout,
     feet: Feet,
-    earlier: Option<String>,
 }
 
 impl Layout {
@@ -125,44 +139,46 @@ impl Layout {
     pub fn rows(session: &dyn Session, story: &Story, rows: Rows, view: &View, space: Space) -> Layout {
         let trace = session.trace();
         let (view, space) = sane(view, space, trace.reached());
-        let view = View { scale: TimeScale::Warped, hide_future: true, overview: false, focus: None, ..view };
+        let mut view =
+            View { scale: TimeScale::Warped, hide_future: true, overview: false, focus: None, ..view };
+        view.unfolded.extend(folding::evidence(session, rows.end));
         let rows = Rows { ink: rows.ink.decided(session, &view), ..rows };
 
-        let starts = starts(session, story, rows);
-        let first = Plan::new(session, story, Rows { after: starts[0], ..rows }, (&view, space), None);
-        let plan_from =
-            |after| Plan::new(session, story, Rows { after, ..rows }, (&view, space), Some(&first.stage));
-        let fits = |plan: &Plan| plan.pass(session, 1.0).length <= plan.room();
-        let plan = if rows.height == Height::Any || fits(&first) {
-            first
-        } else {
-            let fitting =
-                &starts[starts.partition_point(|&after| !fits(&plan_from(after))).min(starts.len() - 1)..];
-            let is_move = |after: &&Key| trace.move_columns().any(|moves| moves[0].just_before() == **after);
-            plan_from(*fitting.iter().find(is_move).unwrap_or(&fitting[0]))
+        let folding = Folding::of(session, story, rows, &view.unfolded);
+        let [spare, all] = [Claim::Context, Claim::Last].map(|claim| folding.counts(claim));
+        let plan_of =
+            |count, known| Plan::new(session, story, rows, &folding.spans(count), (&view, space), known);
+        let known = plan_of(all[all.len() - 1], None).stage;
+        let fits = |count: usize, spread: f64| {
+            let plan = plan_of(count, Some(&known));
+            rows.height == Height::Any || plan.pass(session, spread).length <= plan.room()
         };
+        let least =
+            |counts: &[usize], spread| counts.get(counts.partition_point(|&it| !fits(it, spread))).copied();
+        let roomy = least(&spare, if rows.is_revealed { SLIDE_SPREAD } else { 1.0 });
+        let count = roomy.or_else(|| least(&all[spare.len() - 1..], 1.0)).unwrap_or(all[all.len() - 1]);
+        let plan = plan_of(count, Some(&known));
 
         let spreads = SPREADS.into_iter().filter(|_| rows.height == Height::Exactly);
         let spread = spreads.map(|spread| plan.pass(session, spread)).find(|it| it.length <= plan.room());
         let pieces = spread.unwrap_or_else(|| plan.pass(session, 1.0));
-        plan.finished(session, pieces)
+        let fit = match roomy {
+            _ if folding.lost(count) == Claim::Evidence => Fit::LacksEvidence,
+            Some(_) => Fit::Roomy,
+            None => Fit::Tight,
+        };
+        plan.finished(session, pieces, fit)
     }
 
     /// The part of its story that a layout in rows tells, after any folding. `None` for any other layout.
     pub fn told_rows(&self) -> Option<Rows> {
         self.rows.as_ref().map(|it| it.rows)
     }
-}
 
-/// The moments after which a picture can begin, in order. None lies after the last move's last outcome.
-fn starts(session: &dyn Session, story: &Story, rows: Rows) -> Vec<Key> {
-    let outcome = story.episodes(rows.end).last().map(|it| it.first());
-    let last = outcome.max(session.trace().moves_until(rows.end).last().map(|it| it.start()));
-    let mut starts = vec![rows.after];
-    starts.extend(
-        borders(session, story, rows.ink, rows.after, rows.end).into_iter().filter(|&at| Some(at) < last),
-    );
-    starts.split_off(starts.len().saturating_sub(MAX_SECTIONS))
+    /// `None` unless this is a layout in rows.
+    pub fn fit(&self) -> Option<Fit> {
+        self.rows.as_ref().map(|it| it.fit)
+    }
 }
 
 impl Plan {
@@ -171,29 +187,26 @@ impl Plan {
         session: &dyn Session,
         story: &Story,
         rows: Rows,
+        spans: &[Span],
         (view, space): (&View, Space),
         known: Option<&Layout>,
     ) -> Plan {
         let (trace, em) = (session.trace(), view.text_px);
-        let excerpt = Excerpt::of(session, story, view, rows.ink, rows.after, rows.end);
+        let rows = Rows { after: spans[0].after, ..rows };
+        let excerpt = Excerpt::of(session, story, view, rows.ink, spans);
         let mut across = Across::of(session, view, &excerpt, space.across_px / em);
         let lanes = across.lanes(trace, em);
         let mut bands = bands(session.scenario(), trace, &lanes, view);
         bands.retain(|band| band.from <= rows.end.instant() && band.to > rows.after.instant());
         bands.iter_mut().for_each(|band| band.is_early = true);
-        across.add_walls(&bands, em);
+        across.add_walls(session.scenario(), &bands, em);
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
         let (placed, no_events) = ((lanes, (HEADS * em).ceil()), EventLayout::bare(trace, 0.0));
         let bare = Layout::bare(session, (view.clone(), space), placed, stales, no_events);
         let mut stage = Layout { ink: rows.ink, bands, ..bare }.with_tail(known, session);
         let feet = Feet::make_room(&mut stage, session, &across);
-
-        let earlier = story
-            .episodes(rows.after)
-            .last()
-            .map(|it| format!("Earlier: {}", it.heading(session).statement()));
-        Plan { rows, excerpt, across, stage, feet, earlier }
+        Plan { rows, excerpt, across, stage, feet }
     }
 
     /// The height that the heads and the feet leave, in em.
@@ -202,10 +215,10 @@ impl Plan {
     }
 
     fn pass(&self, session: &dyn Session, spread: f64) -> Pieces {
-        Pass::new(session, &self.excerpt, &self.across, spread).run(self.earlier.as_deref())
+        Pass::new(session, &self.excerpt, &self.across, spread).run()
     }
 
-    fn finished(self, session: &dyn Session, pieces: Pieces) -> Layout {
+    fn finished(self, session: &dyn Session, pieces: Pieces, fit: Fit) -> Layout {
         let (trace, em) = (session.trace(), self.stage.view.text_px);
         let least = if self.rows.height == Height::Exactly { self.room() } else { 0.0 };
         let length = (pieces.length.max(least) * em - 1e-6).ceil();
@@ -227,7 +240,7 @@ impl Plan {
         let Plan { rows, mut stage, feet, .. } = self;
         open_gates(&mut stage.bands, &stage.lanes, &event_layout);
         let lane_spans = lane_spans(trace, &event_layout);
-        let rows = Some(Rc::new(RowLayout { rows, pieces, feet, draw: Layout::scene_of_rows }));
+        let rows = Some(Rc::new(RowLayout { rows, pieces, feet, fit, draw: Layout::scene_of_rows }));
         Layout { rows, folds: Rc::new(folds), lane_spans, event_layout, ..stage }
     }
 

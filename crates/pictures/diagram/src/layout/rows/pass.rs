@@ -3,12 +3,12 @@
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::{Instant, Trace};
 use lightcone_sim::{NodeId, Session};
 
 use super::across::Across;
 use super::is_restart;
-use super::pieces::{Bar, Pieces};
+use super::pieces::{Bar, Pieces, Way};
 use super::row::{End, Form};
 use super::taken::Taken;
 use crate::content::cast::key_of;
@@ -20,6 +20,8 @@ const DOT: f64 = 0.7;
 /// The distance between the rows that are tried, and the number of tries.
 const STEP: f64 = 0.2;
 const TRIES: u32 = 45;
+/// Keeping other arrows away from a label is worth so many tries.
+const TRIES_APART: u32 = 13;
 /// The room above and below a move's thin line.
 const AROUND_RULE: f64 = 0.25;
 /// The number of later items among which a row looks for the rest of its round.
@@ -42,12 +44,16 @@ pub(super) struct Pass<'a> {
     pub labelled: Map<usize, f64>,
     /// The messages whose sender has its row, and whose arrow has not.
     pub in_flight: Vec<MsgId>,
+    /// The late messages that have their first stub and will get a second one, with the end of the first.
+    pub held: Map<MsgId, (f64, f64)>,
     /// The row of each lane's latest mark.
     pub lanes: Map<NodeId, f64>,
     /// The notes of the present row that have no room beside their dots.
     pub margin_notes: Vec<&'a Sentence>,
     /// The moment of the latest row, if no message led to it.
     began: Option<Key>,
+    /// The walls that have begun by then have their names.
+    named_until: Option<Instant>,
     /// Without a margin, the sentences that wait for the arrows beside them to end.
     waiting: Vec<(Key, &'a Sentence)>,
 }
@@ -67,9 +73,11 @@ impl<'a> Pass<'a> {
             margin_floor: 0.0,
             labelled: Map::new(),
             in_flight: Vec::new(),
+            held: Map::new(),
             lanes: Map::new(),
             margin_notes: Vec::new(),
             began: None,
+            named_until: None,
             waiting: Vec::new(),
         }
     }
@@ -82,18 +90,14 @@ impl<'a> Pass<'a> {
         self.taken.floor().max(self.margin_floor).max(self.row)
     }
 
-    /// `earlier` says what happened before the excerpt.
-    pub fn run(mut self, earlier: Option<&str>) -> Pieces {
-        if let Some(words) = earlier {
-            self.write_line(self.margin_row(), "episode-detail", words, Key::START);
-        }
-
+    pub fn run(mut self) -> Pieces {
         let items = &self.excerpt.items;
         let mut placed = Set::new();
         for (index, (at, item)) in items.iter().enumerate() {
             match item {
                 _ if placed.contains(&index) => continue,
                 Item::Move(title) => self.begin_move(*at, title),
+                Item::Fold(words) => self.end_fold(*at, words),
                 Item::Links => self.change_links(*at),
                 Item::Sentence(_) => self.tell(*at, item.sentences(), self.row),
                 Item::Event(..) | Item::End(_) => {
@@ -102,6 +106,9 @@ impl<'a> Pass<'a> {
                     let ends: Vec<End> = round.into_iter().filter_map(|index| self.end_of(index)).collect();
                     let y = self.place(&ends, !item.sentences().is_empty());
                     self.tell(*at, item.sentences(), y);
+                    if let (Item::Event(id, _), Some(last)) = (item, item.sentences().last()) {
+                        self.pieces.outcomes.push((last.from.unwrap_or(*at), *id));
+                    }
                 }
             }
             if self.in_flight.is_empty() {
@@ -129,10 +136,32 @@ impl<'a> Pass<'a> {
         self.began = Some(at);
     }
 
+    fn end_fold(&mut self, at: Key, words: &str) {
+        self.write_waiting();
+        if self.pieces.rules.last().is_none_or(|&(start, _)| start < at) {
+            self.margin_floor = self.floor() + if self.taken.count() == 0 { 0.0 } else { 2.0 * AROUND_RULE };
+        }
+        self.row = self.margin_row();
+        self.pieces.rows.push((at, self.row));
+        self.write_line(self.row, "episode-detail", words, at);
+        self.name_walls(at);
+    }
+
     /// A wall begins or ends below all that is drawn.
     fn change_links(&mut self, at: Key) {
         self.row = self.row.max(self.taken.floor() + AROUND_RULE);
         self.pieces.rows.push((at, self.row));
+        self.name_walls(at);
+    }
+
+    /// Writes the name of each new wall beside its upper end, or else in the margin.
+    fn name_walls(&mut self, at: Key) {
+        let named = self.named_until.replace(at.instant());
+        for wall in self.across.walls_at(at).filter(|wall| Some(wall.from) > named) {
+            if !self.write_beside_wall(wall, at) {
+                self.write_line(self.row.max(self.margin_row()), "band-name", &wall.words, at);
+            }
+        }
     }
 
     fn tell(&mut self, at: Key, sentences: impl IntoIterator<Item = &'a Sentence>, y: f64) {
@@ -198,7 +227,9 @@ impl<'a> Pass<'a> {
             least = least.max(self.margin_row());
         }
 
-        let mut found = self.first_clear(ends, least, Form::Whole);
+        let drawn = self.pieces.strokes.len();
+        let mut found =
+            self.first_clear(ends, least, Form::Apart).or_else(|| self.first_clear(ends, least, Form::Whole));
         if found.is_none() && ends.len() > 1 {
             return ends.iter().map(|&end| self.place(&[end], false)).fold(least, f64::max);
         }
@@ -211,6 +242,12 @@ impl<'a> Pass<'a> {
             y
         });
 
+        for stroke in &self.pieces.strokes[drawn..] {
+            self.held.remove(&stroke.id);
+            if matches!(stroke.way, Way::Leaves { .. }) && self.excerpt.message(stroke.id).arrives {
+                self.held.insert(stroke.id, stroke.line.to);
+            }
+        }
         for end in ends {
             self.pieces.rows.push((end.at, y));
             self.in_flight.retain(|&id| Some(id) != end.message);
@@ -228,7 +265,8 @@ impl<'a> Pass<'a> {
     }
 
     fn first_clear(&mut self, ends: &[End], least: f64, form: Form) -> Option<f64> {
-        let extras = (0..TRIES).map(|step| f64::from(step) * STEP);
+        let extras =
+            (0..if form == Form::Apart { TRIES_APART } else { TRIES }).map(|step| f64::from(step) * STEP);
         extras
             .into_iter()
             .find(|&extra| self.try_row(ends, least + extra, extra, form))
@@ -239,6 +277,7 @@ impl<'a> Pass<'a> {
     fn least_row(&self, end: &End) -> f64 {
         let message = end.message.map(|id| self.excerpt.message(id));
         let left = message.and_then(|it| self.pieces.events.get(&it.sender?)).map_or(0.0, |y| y + self.hop);
+        let left = end.message.and_then(|id| self.held.get(&id)).map_or(left, |(_, y)| y + HOP);
         let Some(id) = end.event else { return left };
 
         let step = if is_restart(self.trace(), id) { 0.0 } else { self.dot };
@@ -263,7 +302,9 @@ impl<'a> Pass<'a> {
         let mut bars = Vec::new();
         for wait in &self.excerpt.waits {
             let (x, from) = (self.across.x(wait.set.node), key_of(trace, wait.end));
-            let top = row(wait.set).unwrap_or(0.0);
+            // If the timer was set in a folded part, the bar begins at that part's line.
+            let after_set = self.pieces.rows.iter().find(|(at, _)| *at >= key_of(trace, wait.set));
+            let top = row(wait.set).or(after_set.map(|&(_, y)| y)).unwrap_or(0.0);
             bars.extend(row(wait.end).map(|bottom| Bar { class: "timer-bar", x, top, bottom, from }));
         }
 

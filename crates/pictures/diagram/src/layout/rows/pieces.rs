@@ -14,6 +14,8 @@ pub(crate) struct Pieces {
     pub strokes: Vec<Stroke>,
     pub texts: Vec<Text>,
     pub tallies: Vec<Tally>,
+    /// The events that have a sentence.
+    pub outcomes: Vec<(Key, EventId)>,
     pub bars: Vec<Bar>,
     /// The blank ground behind sentences that lie across the lanes.
     pub grounds: Vec<(Key, Area)>,
@@ -36,6 +38,8 @@ pub(crate) struct Stroke {
     pub line: Line,
     /// The point from which a dashed line leads to a stub.
     pub joins: Option<(f64, f64)>,
+    /// Between these two moments, the message is drawn in flight. A stub has no such time.
+    pub sent: Key,
     pub from: Key,
 }
 

@@ -7,27 +7,22 @@ use lightcone_sim::sorted;
 use lightcone_sim::trace::FateKind;
 
 use super::is_restart;
-use super::labels::{Side, Spot, beside, forms, spots};
 use super::pass::Pass;
-use super::pieces::{Owner, Stroke, Text, Way};
+use super::pieces::{Stroke, Way};
 use super::taken::Kind;
 use crate::base::text::{BOLD, width};
-use crate::content::names::name_of;
+use crate::content::cast::key_of;
 use crate::layout::geometry::{Area, Line};
 
 /// Half the size of a dot or a cross, and of a dot with a violation's ring.
-const DOT: f64 = 0.42;
+pub(super) const DOT: f64 = 0.42;
 const RING: f64 = 0.9;
 /// The distance between a cross or a pause sign and the lane that its message misses.
 const SHORT_OF_LANE: f64 = 1.4;
+/// The height of the short arrow with which a late message goes on from there.
+const HOOK: f64 = 0.45;
 /// The height below a row that texts leave to the arrows that begin in it.
 const AHEAD: f64 = 4.0;
-/// The air around a text, along and across its lines.
-const AIR: (f64, f64) = (0.15, 0.06);
-/// A label stands above its arrow, unless that costs more height than this.
-const WORTH_FOR_ABOVE: f64 = 0.7;
-/// A round's label serves the arrows that begin within this distance of its row.
-const SHARED: f64 = 3.0;
 
 /// An event, the end of an arrow, or both.
 #[derive(Clone, Copy, Debug)]
@@ -40,7 +35,9 @@ pub(super) struct End {
 /// The ways to draw a row, from the best to the worst. Each also allows what those before it allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Form {
-    /// Arrows run from their senders, unless their messages are late.
+    /// Each label is clearly nearer to its own arrow than to any other.
+    Apart,
+    /// Arrows run from their senders, unless their messages are late. No other arrow is nearer to a label than its own.
     Whole,
     /// A note may stand in the margin.
     MarginNotes,
@@ -79,36 +76,41 @@ impl Pass<'_> {
         let strokes = self.strokes(ends, y, form);
         for (stroke, _) in strokes.iter().filter(|(stroke, _)| stroke.line.from.0 != stroke.line.to.0) {
             check(self.taken.is_clear_for_arrow(stroke.line))?;
-            let (kind, tip) = tip_of(stroke);
+            let (shaft, round) = (Area::along(stroke.line), self.excerpt.message(stroke.id).round);
+            check(form > Form::Apart || self.taken.is_apart(Kind::Arrow(round), &shaft))?;
+            let (kind, tip) = tip_of(stroke, round);
             check(
                 self.taken.is_clear_of_texts(&tip)
-                    && (kind == Kind::Arrow || self.taken.is_clear_for_dot(&tip)),
+                    && (kind != Kind::Dot || self.taken.is_clear_for_dot(&tip)),
             )?;
-            self.taken.add(Kind::Arrow, Area::along(stroke.line));
+            self.taken.add(Kind::Arrow(round), shaft);
             self.taken.add(kind, tip);
         }
         self.pieces.strokes.extend(strokes.iter().map(|&(stroke, _)| stroke));
 
         // Texts leave room for the arrows that end later.
-        let leaving: Vec<Line> =
+        let leaving: Vec<(MsgId, Line)> =
             ends.iter().filter_map(|end| end.event).flat_map(|id| self.leaving(id, y)).collect();
-        check(leaving.iter().all(|&line| self.taken.is_clear_of_texts(&Area::along(line))))?;
+        check(leaving.iter().all(|&(_, line)| self.taken.is_clear_of_texts(&Area::along(line))))?;
         let passing = self
             .in_flight
             .iter()
             .filter(|&&id| form < Form::Tight && ends.iter().all(|end| end.message != Some(id)));
-        let mut coming: Vec<Area> = passing
-            .filter_map(|&id| self.way_of(id, y + 0.4))
+        let waiting = self
+            .held
+            .iter()
+            .filter(|(id, _)| form == Form::Apart && ends.iter().all(|end| end.message != Some(**id)));
+        let mut coming: Vec<(Kind, Area)> = passing
+            .filter_map(|&id| Some((id, self.way_of(id, y + 0.4)?)))
             .chain(leaving.iter().copied())
-            .map(Area::along)
+            .chain(waiting.map(|(&id, &from)| (id, Line { from, to: (from.0, y + self.hop) })))
+            .map(|(id, line)| (Kind::Arrow(self.excerpt.message(id).round), Area::along(line)))
             .collect();
 
         let round = self.add_label(&strokes, &coming, extra, form)?;
-        coming.extend(
-            leaving.iter().map(|line| {
-                Area::enclosing([line.from, (line.to.0, y + AHEAD)].into_iter().map(Area::point))
-            }),
-        );
+        coming.extend(leaving.iter().map(|(_, line)| {
+            (Kind::Text, Area::enclosing([line.from, (line.to.0, y + AHEAD)].into_iter().map(Area::point)))
+        }));
         for end in ends {
             self.add_notes(end, y, &coming, form)?;
         }
@@ -120,7 +122,7 @@ impl Pass<'_> {
     }
 
     /// Half the size of an event's mark. A recovery shares its mark with the boot that follows.
-    fn half_of(&self, id: EventId) -> f64 {
+    pub(super) fn half_of(&self, id: EventId) -> f64 {
         let is_own = |other: EventId| {
             other == id || other == EventId { index: id.index + 1, ..id } && is_restart(self.trace(), other)
         };
@@ -135,11 +137,10 @@ impl Pass<'_> {
     }
 
     /// The flattest lines that the messages of an event at `y` can take.
-    fn leaving(&self, event: EventId, y: f64) -> Vec<Line> {
-        let others = self.sent_at(event).map(|id| self.excerpt.message(id).to).filter(|&to| to != event.node);
-        others
-            .map(|to| Line { from: (self.across.x(event.node), y), to: (self.across.x(to), y + self.hop) })
-            .collect()
+    fn leaving(&self, event: EventId, y: f64) -> Vec<(MsgId, Line)> {
+        let all = self.sent_at(event).map(|id| (id, self.excerpt.message(id).to));
+        let line = |to| Line { from: (self.across.x(event.node), y), to: (self.across.x(to), y + self.hop) };
+        all.filter(|&(_, to)| to != event.node).map(|(id, to)| (id, line(to))).collect()
     }
 
     /// The row's strokes, from the longest to the shortest. Messages that one wall stops share one, which counts them.
@@ -165,7 +166,8 @@ impl Pass<'_> {
         let (message, record) = (self.excerpt.message(id), self.trace().message(id)?);
         let (sender, receiver) = (self.across.x(id.node), self.across.x(message.to));
         let whole = self.way_of(id, y).map(|line| Line { to: (receiver, y), ..line });
-        let stroke = |way, line| Stroke { id, way, line, joins: None, from: end.at };
+        let sent = message.sender.filter(|_| !message.is_late).map_or(end.at, |it| key_of(self.trace(), it));
+        let stroke = |way, line| Stroke { id, way, line, joins: None, sent, from: end.at };
         if sender == receiver {
             return whole.filter(|_| end.event.is_some()).map(|line| stroke(Way::Whole, line));
         }
@@ -177,12 +179,21 @@ impl Pass<'_> {
             let long = (width(&self.words_of(id, true), BOLD) + 2.2).min(room - 0.35).max(1.0);
             // A label of many lines needs more width the more it leans.
             let drop = long / if form >= Form::Tight { 32.0 } else { 8.0 };
-            Some(Stroke { joins, ..stroke(way, Line { from: (to.0 - sign * long, to.1 - drop), to }) })
+            Some(Stroke {
+                joins,
+                sent: end.at,
+                ..stroke(way, Line { from: (to.0 - sign * long, to.1 - drop), to })
+            })
         };
         let lands = end.event.is_some() || !message.is_late && record.fate.kind == FateKind::ToCrashed;
         if lands && (message.is_late || form >= Form::Stub) {
-            let left = self.pieces.strokes.iter().rfind(|it| it.id == id).map(|it| it.line.to);
-            return stub(Way::Arrives, (receiver, y), left.or(whole.map(|it| it.from)));
+            return match self.held.get(&id) {
+                Some(&sign) => {
+                    let hook = Line { from: (sign.0, y - HOOK), to: (receiver, y) };
+                    Some(Stroke { joins: Some(sign), sent: end.at, ..stroke(Way::Arrives, hook) })
+                }
+                None => stub(Way::Arrives, (receiver, y), whole.map(|it| it.from)),
+            };
         }
 
         let whole = whole?;
@@ -204,152 +215,20 @@ impl Pass<'_> {
     }
 
     /// The bay around `x`, or else the next one: on its left if `sign` is negative.
-    fn bay_beside(&self, x: f64, sign: f64, now: Key) -> Option<(f64, f64)> {
+    pub(super) fn bay_beside(&self, x: f64, sign: f64, now: Key) -> Option<(f64, f64)> {
         let mut bays = self.across.bays(now).into_iter();
         if sign < 0.0 { bays.rfind(|bay| bay.0 < x) } else { bays.find(|bay| bay.1 > x) }
-    }
-
-    /// A message's label. A stub whose sender's event is out of sight names the sender.
-    fn words_of(&self, id: MsgId, is_stub: bool) -> String {
-        let message = self.excerpt.message(id);
-        if is_stub && message.sender.is_none() && !message.words.is_empty() {
-            return format!("{} from {}", message.words, name_of(self.session.scenario(), id.node));
-        }
-        message.words.clone()
-    }
-
-    /// Labels one of the strokes, unless a label of their round is near. Each stub at a receiver has its own. Returns the round
-    /// if it got a label that others can share.
-    fn add_label(
-        &mut self,
-        strokes: &[(Stroke, usize)],
-        coming: &[Area],
-        extra: f64,
-        form: Form,
-    ) -> Option<Option<usize>> {
-        let all = strokes.iter().map(|&(stroke, _)| stroke).filter(|it| it.line.from.0 != it.line.to.0);
-        let (stubs, others): (Vec<Stroke>, Vec<Stroke>) =
-            all.partition(|it| it.way == Way::Arrives || it.joins.is_some());
-        for stub in stubs {
-            self.label_one_of(&[stub], &self.words_of(stub.id, true), coming, extra, form)?;
-        }
-
-        let Some(first) = others.first() else { return Some(None) };
-        let round = self.excerpt.message(first.id).round;
-        if self.labelled.get(&round).is_some_and(|y| others.iter().all(|it| it.line.from.1 < y + SHARED)) {
-            return Some(None);
-        }
-        self.label_one_of(&others, &self.words_of(first.id, false), coming, extra, form)?;
-        Some(Some(round))
-    }
-
-    fn label_one_of(
-        &mut self,
-        strokes: &[Stroke],
-        words: &str,
-        coming: &[Area],
-        extra: f64,
-        form: Form,
-    ) -> Option<()> {
-        let from = strokes.iter().map(|stroke| stroke.from).min()?;
-        let sides = match form {
-            _ if extra < WORTH_FOR_ABOVE => &[Side::Above][..],
-            Form::Whole | Form::MarginNotes => &[Side::Above, Side::Below],
-            _ => &[Side::Above, Side::Below, Side::AtEnd],
-        };
-        for (&side, stroke) in sides.iter().flat_map(|side| strokes.iter().map(move |stroke| (side, stroke)))
-        {
-            let (start, end) = (stroke.line.from.0, stroke.line.to.0);
-            let mut bays = self.across.bays(stroke.from);
-            bays.retain(|bay| start.min(end) < bay.1 && bay.0 < start.max(end));
-            sorted::sort_by(&mut bays, |one, other| (one.0 - start).abs() < (other.0 - start).abs());
-
-            for bay in bays {
-                let forms = forms(words, bay.1 - bay.0);
-                let spots = forms.iter().flat_map(|lines| spots(stroke.line, bay, side, lines));
-                let class = if stroke.id.node.is_client() || self.excerpt.message(stroke.id).to.is_client() {
-                    "label client in-story"
-                } else {
-                    "label in-story"
-                };
-                if words.is_empty()
-                    || self.write_first_clear(spots, coming, class, Owner::Message(stroke.id), from)
-                {
-                    return Some(());
-                }
-            }
-        }
-        self.lacks(words, form)
-    }
-
-    fn add_notes(&mut self, end: &End, y: f64, coming: &[Area], form: Form) -> Option<()> {
-        let Some(id) = end.event else { return Some(()) };
-        let (excerpt, inset) = (self.excerpt, self.half_of(id) - DOT);
-        for note in excerpt.notes.get(&id).into_iter().flatten() {
-            let x = self.across.x(note.node);
-            let bays = [1.0, -1.0].into_iter().filter_map(|sign| self.bay_beside(x, sign, end.at));
-            let bays =
-                bays.map(|bay| if x < bay.0 { (bay.0 + inset, bay.1) } else { (bay.0, bay.1 - inset) });
-            let mut forms: Vec<_> =
-                bays.map(|bay| (bay, forms(&note.words, bay.1 - bay.0).swap_remove(0))).collect();
-            forms.retain(|(_, lines)| lines.join(" ").len() <= note.words.len());
-            sorted::sort_by_key(&mut forms, |(_, lines)| lines.len());
-
-            let spots = forms.iter().flat_map(|(bay, lines)| beside((x, y), *bay, lines));
-            if !self.write_first_clear(spots, coming, note.class, Owner::Event(id), end.at) {
-                (form >= Form::MarginNotes).then(|| self.margin_notes.push(&note.sentence))?;
-            }
-        }
-        Some(())
-    }
-
-    /// Writes behind a wall how many messages it stops.
-    fn add_count(&mut self, stroke: Stroke, count: usize, coming: &[Area], form: Form) -> Option<()> {
-        let Line { from, to } = stroke.line;
-        let sign = (to.0 - from.0).signum();
-        let lines = [format!("×{count}")];
-        let bay = self.bay_beside(to.0, sign, stroke.from);
-        let spots = bay.into_iter().flat_map(|bay| beside(to, bay, &lines));
-        if self.write_first_clear(spots, coming, "fault-word", Owner::Message(stroke.id), stroke.from) {
-            return Some(());
-        }
-        self.lacks(&lines[0], form)
-    }
-
-    fn write_first_clear<'s>(
-        &mut self,
-        mut spots: impl Iterator<Item = Spot<'s>>,
-        coming: &[Area],
-        class: &'static str,
-        owner: Owner,
-        from: Key,
-    ) -> bool {
-        let is_clear = |spot: &Spot<'_>| {
-            let area = spot.area.padded(AIR.0, AIR.1);
-            area.y - area.reach().1 >= self.ceiling
-                && self.taken.is_clear_for_text(&area)
-                && coming.iter().all(|line| !line.overlaps(&area))
-        };
-        let Some(spot) = spots.find(is_clear) else { return false };
-        self.taken.add(Kind::Text, spot.area.padded(AIR.0, AIR.1));
-        self.pieces.texts.push(Text { lines: spot.texts(), class, owner, from });
-        true
-    }
-
-    /// Fails the row, unless it must be taken anyway. The author is then told of the text.
-    fn lacks(&mut self, words: &str, form: Form) -> Option<()> {
-        (form == Form::Crowded).then(|| self.pieces.unplaced.push(words.to_owned()))
     }
 }
 
 /// The head of a stroke, or the sign at its end.
-fn tip_of(stroke: &Stroke) -> (Kind, Area) {
+fn tip_of(stroke: &Stroke, round: usize) -> (Kind, Area) {
     let (shaft, (x, y)) = (Area::along(stroke.line), stroke.line.to);
     match stroke.way {
         Way::Lost => (Kind::Dot, Area::upright(x, y, DOT, DOT)),
         Way::Leaves { .. } => (Kind::Dot, Area::upright(x, y, 0.58, 0.58)),
         _ => (
-            Kind::Arrow,
+            Kind::Arrow(round),
             Area { x: x - 0.75 * shaft.turn.0, y: y - 0.75 * shaft.turn.1, half: (0.3, 0.26), ..shaft },
         ),
     }

@@ -9,9 +9,11 @@ const PASSING: f64 = 0.6;
 pub(super) enum Kind {
     /// An event's dot, or the sign at the end of an arrow.
     Dot,
-    /// An arrow's shaft or its head.
-    Arrow,
+    /// The shaft or the head of an arrow of this round.
+    Arrow(usize),
     Text,
+    /// The room around a label of this round, in which another arrow would seem to be the label's own.
+    Aura(usize),
 }
 
 #[derive(Debug, Default)]
@@ -49,7 +51,17 @@ impl Taken {
     }
 
     pub fn is_clear_for_text(&self, text: &Area) -> bool {
-        self.near(text).all(|(_, other)| !other.overlaps(text))
+        self.near(text).all(|(kind, other)| matches!(kind, Kind::Aura(_)) || !other.overlaps(text))
+    }
+
+    /// Whether an arrow stays out of the auras of other rounds, or an aura is free of their arrows.
+    pub fn is_apart(&self, kind: Kind, area: &Area) -> bool {
+        self.near(area).all(|(other_kind, other)| match (kind, other_kind) {
+            (Kind::Arrow(one), Kind::Aura(two)) | (Kind::Aura(one), Kind::Arrow(two)) => {
+                one == two || !other.overlaps(area)
+            }
+            _ => true,
+        })
     }
 
     /// Arrows may cross each other. They keep clear of texts, and of the dots between their ends.
@@ -58,7 +70,7 @@ impl Taken {
         self.near(&shaft).all(|(kind, other)| match kind {
             Kind::Text => !other.overlaps(&shaft),
             Kind::Dot => !passes(&shaft, other),
-            Kind::Arrow => true,
+            Kind::Arrow(_) | Kind::Aura(_) => true,
         })
     }
 
@@ -70,7 +82,8 @@ impl Taken {
         self.near(dot).all(|(kind, other)| match kind {
             Kind::Text => !other.overlaps(dot),
             Kind::Dot => other.x == dot.x && other.y != dot.y || !other.overlaps(dot),
-            Kind::Arrow => !passes(other, dot),
+            Kind::Arrow(_) => !passes(other, dot),
+            Kind::Aura(_) => true,
         })
     }
 }

@@ -21,6 +21,8 @@ use crate::shapes::state::signs::Signs;
 
 /// Half the width of a bar on a lane, in em.
 const HALF_BAR: f64 = 0.28;
+/// The part of its way that a message in flight has covered.
+const FLOWN: f64 = 0.62;
 /// The arc of a message to its own sender is drawn as for this gap, in em. It then stays in the strip that texts leave free.
 const ARC_GAP: f64 = 2.0;
 
@@ -70,6 +72,19 @@ impl RowPainter<'_> {
         }
     }
 
+    /// Marks the event of the present move's latest outcome, which a slide's title tells.
+    pub fn latest_outcome(&self, pen: &mut Pen) {
+        let pieces = &self.rows.pieces;
+        let start = pieces.rules.iter().rfind(|(from, _)| self.shows(*from)).map(|&(from, _)| from);
+        let latest = pieces.outcomes.iter().rfind(|(from, _)| self.shows(*from) && Some(*from) >= start);
+        if let Some(&(_, id)) = latest.filter(|_| self.rows.rows.is_revealed)
+            && self.moment.trace.violations().iter().all(|violation| violation.event != id)
+            && let Some((x, y)) = self.layout.event_at(id)
+        {
+            pen.circle("last-ring", Class::LastRing, pen.flow.place(x, y), self.em() / 1.5);
+        }
+    }
+
     /// Draws the dashed lines that lead to stubs.
     pub fn joins(&self, pen: &mut Pen) {
         for (index, (stroke, arrow)) in self.strokes().enumerate() {
@@ -91,8 +106,29 @@ impl RowPainter<'_> {
         all.filter(|(stroke, _)| self.shows(stroke.from))
     }
 
+    fn style(&self) -> Style<'static> {
+        Style { more: Emphasis::InStory.classes(), is_strong: true, unit: self.em() / 12.0 }
+    }
+
+    /// Draws the messages that have left and not yet arrived: a first part, and a dotted rest.
+    pub fn in_flight(&self, pen: &mut Pen) {
+        let all = self.rows.pieces.strokes.iter().zip(&self.layout.event_layout.arrows);
+        for (stroke, arrow) in
+            all.filter(|(it, arrow)| self.shows(it.sent) && !self.shows(it.from) && arrow.from != arrow.to)
+        {
+            let shaft = Shaft { from: self.place(stroke.line.from), to: self.place(stroke.line.to) };
+            let tip = shaft.after(shaft.short_of_lanes(FLOWN, &self.layout.lanes));
+            arrows::leaving(pen, self.moment, arrow, Shaft { to: tip, ..shaft }, self.style());
+            let class =
+                [Class::Ghost.name(), if arrow.client { " client" } else { "" }, self.style().more].concat();
+            pen.line(format!("{}g", stroke.id), class, tip, shaft.to)
+                .hue(arrow.epoch)
+                .target(Target::Message(stroke.id));
+        }
+    }
+
     pub fn arrows(&self, pen: &mut Pen) {
-        let style = Style { more: Emphasis::InStory.classes(), is_strong: true, unit: self.em() / 12.0 };
+        let style = self.style();
         let lanes = &self.layout.lanes;
         let mut narrow = lanes.clone();
         narrow.gap = ARC_GAP * self.em();

@@ -1,0 +1,105 @@
+//! Decides in which order a picture gives up the sections of its story, if it cannot hold them all. A section is a move,
+//! or an episode of a move that matters.
+
+use lightcone_sim::Session;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
+use lightcone_sim::sorted::{self, Set};
+use lightcone_sim::story::Story;
+
+use super::Rows;
+use crate::content::cast::{events_between, key_of};
+use crate::content::excerpt::{Span, borders, sections};
+
+/// A picture has at most so many sections.
+const MAX_SECTIONS: usize = 60;
+
+/// The reason to keep a section, from the weakest to the strongest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Claim {
+    None,
+    /// It comes just before the news.
+    Context,
+    /// It has sent a message that arrives in the news.
+    Cause,
+    News,
+    /// It has one of the events that the picture must show.
+    Evidence,
+    /// The last section always stays.
+    Last,
+}
+
+pub(super) struct Folding {
+    /// In the order in which they fold: by their claims, and the earliest first.
+    sections: Vec<(Claim, Span)>,
+}
+
+impl Folding {
+    pub fn of(session: &dyn Session, story: &Story, rows: Rows, evidence: &Set<EventId>) -> Folding {
+        let trace = session.trace();
+        let whole = Span { after: rows.after, end: rows.end };
+        let outcomes = story.episodes(rows.end);
+        let moves = trace.moves_until(rows.end);
+        let last = outcomes.last().map(|it| it.first()).max(moves.last().map(|it| it.start()));
+        let mut borders = borders(session, story, rows.ink, whole);
+        borders.retain(|&at| Some(at) < last);
+
+        // The slide before may have ended just short of a section's end, which is then no news.
+        let moments = outcomes.iter().map(|it| it.end()).chain(moves.iter().map(|it| it.start()));
+        let next = moments.filter(|&at| at > rows.told).min().unwrap_or(rows.end);
+        let before_news = borders.iter().copied().rfind(|&at| at < next).unwrap_or(rows.after);
+
+        let arrivals = events_between(trace, before_news, rows.end).iter();
+        let is_told = |id: &_| session.message(*id).is_some_and(|it| !it.routine);
+        let messages = arrivals.flat_map(|&id| trace.received_at(id)).filter(is_told);
+        let causes: Vec<Key> = messages.filter_map(|id| Some(key_of(trace, trace.sender(id)?))).collect();
+        let evidence: Vec<Key> = evidence.iter().map(|&id| key_of(trace, id)).collect();
+
+        // A move folds as a whole, unless a part of it has a claim.
+        let starts: Vec<Key> = trace.move_columns().map(|moves| moves[0].just_before()).collect();
+        let move_of = |at: Key| starts.partition_point(|&start| start < at);
+        let claimed: Set<usize> =
+            causes.iter().chain(&evidence).chain([&next]).map(|&at| move_of(at)).collect();
+        borders.retain(|&at| at >= before_news || starts.contains(&at) || claimed.contains(&move_of(at)));
+        let all: Vec<Span> = sections(whole, borders).collect();
+
+        let claim = |index: usize, span: Span| match index {
+            _ if index + 1 == all.len() => Claim::Last,
+            _ if evidence.iter().any(|&at| span.has(at)) => Claim::Evidence,
+            _ if span.after >= before_news => Claim::News,
+            _ if causes.iter().any(|&at| span.has(at)) => Claim::Cause,
+            _ if span.end == before_news => Claim::Context,
+            _ => Claim::None,
+        };
+        let mut sections: Vec<_> =
+            all.iter().enumerate().map(|(index, &it)| (claim(index, it), it)).collect();
+        sorted::sort_by_key(&mut sections, |&(claim, _)| claim);
+        Folding { sections }
+    }
+
+    /// The numbers of sections that can fold without touching `claim`, from the least to the greatest. Never empty.
+    pub fn counts(&self, claim: Claim) -> Vec<usize> {
+        let least = self.sections.len().saturating_sub(MAX_SECTIONS);
+        (least..=self.sections.partition_point(|&(own, _)| own < claim).max(least)).collect()
+    }
+
+    /// The strongest claim among the first `count` sections.
+    pub fn lost(&self, count: usize) -> Claim {
+        self.sections[..count].last().map_or(Claim::None, |&(claim, _)| claim)
+    }
+
+    /// What stays if the first `count` sections fold, in the run's order.
+    pub fn spans(&self, count: usize) -> Vec<Span> {
+        let mut spans: Vec<Span> = self.sections[count..].iter().map(|&(_, span)| span).collect();
+        sorted::sort_by_key(&mut spans, |span| span.after);
+        let joined = spans.chunk_by(|one, next| one.end == next.after);
+        joined.map(|all| Span { after: all[0].after, end: all[all.len() - 1].end }).collect()
+    }
+}
+
+/// The events that show why the latest violation up to `end` is one.
+pub(super) fn evidence(session: &dyn Session, end: Key) -> impl Iterator<Item = EventId> {
+    let trace = session.trace();
+    let latest = trace.violations().iter().rfind(|it| key_of(trace, it.event) <= end);
+    latest.into_iter().flat_map(|it| it.evidence.iter().copied().chain([it.event]))
+}

@@ -1,0 +1,200 @@
+//! Writes the texts of one row where they are clear: its arrows' labels, its events' notes, and the names of walls. Lengths
+//! are in em.
+
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::order::Key;
+use lightcone_sim::sorted;
+
+use super::across::Wall;
+use super::labels::{Side, Spot, beside, forms, spots};
+use super::pass::Pass;
+use super::pieces::{Owner, Stroke, Text, Way};
+use super::row::{DOT, End, Form};
+use super::taken::Kind;
+use crate::content::names::name_of;
+use crate::layout::geometry::{Area, Line};
+
+/// The air around a text, along and across its lines.
+const AIR: (f64, f64) = (0.15, 0.06);
+/// A label stands above its arrow, unless that costs more height than this.
+const WORTH_FOR_ABOVE: f64 = 0.7;
+/// A round's label serves the arrows that begin within this distance of its row.
+const SHARED: f64 = 3.0;
+/// A shorter arrow has its label before its start.
+const SHORT: f64 = 1.5;
+/// Any other arrow is so much further from a label than its own.
+const APART: f64 = 0.45;
+
+impl Pass<'_> {
+    /// A message's label. A stub whose sender's event is out of sight names the sender.
+    pub(super) fn words_of(&self, id: MsgId, is_stub: bool) -> String {
+        let message = self.excerpt.message(id);
+        if is_stub && message.sender.is_none() && !message.words.is_empty() {
+            return format!("from {}: {}", name_of(self.session.scenario(), id.node), message.words);
+        }
+        message.words.clone()
+    }
+
+    /// Labels one of the strokes, unless a label of their round is near. Each stub at a receiver has its own. Returns the round
+    /// if it got a label that others can share.
+    pub(super) fn add_label(
+        &mut self,
+        strokes: &[(Stroke, usize)],
+        coming: &[(Kind, Area)],
+        extra: f64,
+        form: Form,
+    ) -> Option<Option<usize>> {
+        let all = strokes.iter().map(|&(stroke, _)| stroke).filter(|it| it.line.from.0 != it.line.to.0);
+        let (stubs, others): (Vec<Stroke>, Vec<Stroke>) =
+            all.partition(|it| it.way == Way::Arrives || it.joins.is_some());
+        for stub in stubs {
+            self.label_one_of(&[stub], &self.words_of(stub.id, true), coming, extra, form)?;
+        }
+
+        let Some(first) = others.first() else { return Some(None) };
+        let round = self.excerpt.message(first.id).round;
+        if self.labelled.get(&round).is_some_and(|y| others.iter().all(|it| it.line.from.1 < y + SHARED)) {
+            return Some(None);
+        }
+        self.label_one_of(&others, &self.words_of(first.id, false), coming, extra, form)?;
+        Some(Some(round))
+    }
+
+    fn label_one_of(
+        &mut self,
+        strokes: &[Stroke],
+        words: &str,
+        coming: &[(Kind, Area)],
+        extra: f64,
+        form: Form,
+    ) -> Option<()> {
+        if words.is_empty() {
+            return Some(());
+        }
+        let is_short = strokes.iter().all(|it| (it.line.to.0 - it.line.from.0).abs() < SHORT);
+        let sides = match form {
+            _ if is_short => &[Side::AtStart, Side::AtEnd][..],
+            _ if extra < WORTH_FOR_ABOVE => &[Side::Above][..],
+            Form::Apart | Form::Whole | Form::MarginNotes => &[Side::Above, Side::Below],
+            _ => &[Side::Above, Side::Below, Side::AtEnd],
+        };
+        for (&side, stroke) in sides.iter().flat_map(|side| strokes.iter().map(move |stroke| (side, stroke)))
+        {
+            let (start, end) = (stroke.line.from.0, stroke.line.to.0);
+            let mut bays = self.across.bays(stroke.from);
+            bays.retain(|bay| start.min(end) < bay.1 && bay.0 < start.max(end));
+            sorted::sort_by(&mut bays, |one, other| (one.0 - start).abs() < (other.0 - start).abs());
+
+            let message = self.excerpt.message(stroke.id);
+            let aura_of =
+                |spot: &Spot<'_>, more| spot.area.padded(0.0, spot.area.distance_to_line(stroke.line) + more);
+            let is_free = |aura: Area| self.taken.is_apart(Kind::Aura(message.round), &aura);
+            let stays_free = |aura: Area| {
+                coming.iter().all(|(kind, line)| *kind == Kind::Arrow(message.round) || !line.overlaps(&aura))
+            };
+            let is_apart = |spot: &Spot<'_>| match form {
+                Form::Apart => is_free(aura_of(spot, APART)) && stays_free(aura_of(spot, APART)),
+                Form::Whole | Form::MarginNotes => is_free(aura_of(spot, 0.0)),
+                _ => true,
+            };
+            let bays = bays.into_iter().map(|bay| match side {
+                Side::AtStart if start < end => (bay.0, start - 0.1),
+                Side::AtStart => (start + 0.1, bay.1),
+                _ => bay,
+            });
+            let forms: Vec<_> = bays.map(|bay| (bay, forms(words, bay.1 - bay.0))).collect();
+            let mut spots = forms.iter().flat_map(|(bay, forms)| {
+                forms.iter().flat_map(|lines| spots(stroke.line, *bay, side, lines))
+            });
+            if let Some(spot) = spots.find(|spot| self.is_clear(spot, coming) && is_apart(spot)) {
+                let is_call = stroke.id.node.is_client() || message.to.is_client();
+                let class = if is_call { "label client in-story" } else { "label in-story" };
+                self.write(&spot, class, Owner::Message(stroke.id), stroke.sent);
+                self.taken.add(Kind::Aura(message.round), aura_of(&spot, APART));
+                return Some(());
+            }
+        }
+        self.lacks(words, form)
+    }
+
+    pub(super) fn add_notes(&mut self, end: &End, y: f64, coming: &[(Kind, Area)], form: Form) -> Option<()> {
+        let Some(id) = end.event else { return Some(()) };
+        let (excerpt, inset) = (self.excerpt, self.half_of(id) - DOT);
+        for note in excerpt.notes.get(&id).into_iter().flatten() {
+            let x = self.across.x(note.node);
+            let bays = [1.0, -1.0].into_iter().filter_map(|sign| self.bay_beside(x, sign, end.at));
+            let bays =
+                bays.map(|bay| if x < bay.0 { (bay.0 + inset, bay.1) } else { (bay.0, bay.1 - inset) });
+            let mut forms: Vec<_> =
+                bays.map(|bay| (bay, forms(&note.words, bay.1 - bay.0).swap_remove(0))).collect();
+            forms.retain(|(_, lines)| lines.join(" ").len() <= note.words.len());
+            sorted::sort_by_key(&mut forms, |(_, lines)| lines.len());
+
+            let spots = forms.iter().flat_map(|(bay, lines)| beside((x, y), *bay, lines));
+            if !self.write_first_clear(spots, coming, note.class, Owner::Event(id), end.at) {
+                (form >= Form::MarginNotes).then(|| self.margin_notes.push(&note.sentence))?;
+            }
+        }
+        Some(())
+    }
+
+    /// Writes behind a wall how many messages it stops.
+    pub(super) fn add_count(
+        &mut self,
+        stroke: Stroke,
+        count: usize,
+        coming: &[(Kind, Area)],
+        form: Form,
+    ) -> Option<()> {
+        let Line { from, to } = stroke.line;
+        let sign = (to.0 - from.0).signum();
+        let lines = [format!("×{count}")];
+        let bay = self.bay_beside(to.0, sign, stroke.from);
+        let spots = bay.into_iter().flat_map(|bay| beside(to, bay, &lines));
+        if self.write_first_clear(spots, coming, "fault-word", Owner::Message(stroke.id), stroke.from) {
+            return Some(());
+        }
+        self.lacks(&lines[0], form)
+    }
+
+    /// Returns false if a wall's name has no room beside it.
+    pub(super) fn write_beside_wall(&mut self, wall: &Wall, at: Key) -> bool {
+        let edges = [(wall.right, 1.0), (wall.left, -1.0)];
+        let bays = edges.into_iter().filter_map(|(x, sign)| Some((x, self.bay_beside(x, sign, at)?)));
+        let mut forms: Vec<_> =
+            bays.map(|(x, bay)| (x, bay, forms(&wall.words, bay.1 - bay.0).swap_remove(0))).collect();
+        forms.retain(|(.., lines)| lines.join(" ") == wall.words && self.in_flight.is_empty());
+        let y = self.row + 0.3;
+        let spots = forms.iter().flat_map(|(x, bay, lines)| beside((*x, y), *bay, lines));
+        self.write_first_clear(spots, &[], "band-name", Owner::Margin, at)
+    }
+
+    fn write_first_clear<'s>(
+        &mut self,
+        mut spots: impl Iterator<Item = Spot<'s>>,
+        coming: &[(Kind, Area)],
+        class: &'static str,
+        owner: Owner,
+        from: Key,
+    ) -> bool {
+        let spot = spots.find(|spot| self.is_clear(spot, coming));
+        spot.inspect(|spot| self.write(spot, class, owner, from)).is_some()
+    }
+
+    fn is_clear(&self, spot: &Spot<'_>, coming: &[(Kind, Area)]) -> bool {
+        let area = spot.area.padded(AIR.0, AIR.1);
+        area.y - area.reach().1 >= self.ceiling
+            && self.taken.is_clear_for_text(&area)
+            && coming.iter().all(|(_, other)| !other.overlaps(&area))
+    }
+
+    fn write(&mut self, spot: &Spot<'_>, class: &'static str, owner: Owner, from: Key) {
+        self.taken.add(Kind::Text, spot.area.padded(AIR.0, AIR.1));
+        self.pieces.texts.push(Text { lines: spot.texts(), class, owner, from });
+    }
+
+    /// Fails the row, unless it must be taken anyway. The author is then told of the text.
+    fn lacks(&mut self, words: &str, form: Form) -> Option<()> {
+        (form == Form::Crowded).then(|| self.pieces.unplaced.push(words.to_owned()))
+    }
+}
