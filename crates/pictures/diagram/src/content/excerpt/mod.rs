@@ -101,7 +101,7 @@ pub(crate) struct Message {
     pub round: usize,
     /// `None` if the event lies before the excerpt.
     pub sender: Option<EventId>,
-    /// Whether it is drawn as a stub at each end: it outlasts its move, or the excerpt lacks one of its ends.
+    /// Whether it is drawn as a stub at each end: it is held back beyond its move, or the excerpt lacks a part of its way.
     pub is_late: bool,
     /// Whether the excerpt has the event that handles it.
     pub arrives: bool,
@@ -119,14 +119,21 @@ impl Excerpt {
         items.extend(chosen.link_changes.iter().map(|&at| (at, Item::Links)));
 
         let mut excerpt = Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() };
-        excerpt.add_messages(session, view, &chosen, end);
+        excerpt.add_messages(session, view, &chosen, spans, end);
         sorted::sort_by_key(&mut excerpt.items, |(at, _)| *at);
         spans.iter().for_each(|&span| excerpt.add_sentences(session, story, span));
         excerpt.add_notes(session, view, &chosen);
         Excerpt { waits: chosen.waits, ..excerpt }
     }
 
-    fn add_messages(&mut self, session: &dyn Session, view: &View, chosen: &Chosen, end: Key) {
+    fn add_messages(
+        &mut self,
+        session: &dyn Session,
+        view: &View,
+        chosen: &Chosen,
+        spans: &[Span],
+        end: Key,
+    ) {
         let trace = session.trace();
         let moments: Vec<Key> = chosen.events.keys().copied().collect();
         let marks_until = |at: Key| moments.partition_point(|&own| own <= at);
@@ -137,7 +144,9 @@ impl Excerpt {
             let sender = trace.sender(id).filter(|&event| chosen.has(trace, event));
             let handler = handler(trace, id, end);
             let sent = sender.map_or(Key::START, |event| key_of(trace, event));
-            let last = end_of_move(trace, sent).min(end);
+            // A message that is only on its way when the next move begins is drawn whole.
+            let is_held_back = record.by_hand && record.fate.kind != FateKind::ToCrashed || record.is_held();
+            let last = if is_held_back { end_of_move(trace, sent).min(end) } else { end };
             let over = match (handler, record.fate.kind) {
                 (Some(event), _) => key_of(trace, event),
                 (None, FateKind::Dropped) if record.by_hand && !record.is_held() => sent,
@@ -150,13 +159,18 @@ impl Excerpt {
             let arrives = handler.is_some_and(|event| chosen.has(trace, event));
             let is_late = sender.is_none()
                 || over > last
+                || !spans.iter().any(|span| span.has(sent) && over <= span.end)
                 || handler.is_some() && !arrives
                 || marks_until(over) > marks_until(sent) + MAX_MARKS_IN_FLIGHT;
 
             // An arrow without an event at its end stands among the arrivals of its round.
             if sender.is_some() && (is_late || handler.is_none()) {
                 let usual = Key::fate(record.natural, record.to, id);
-                let at = if is_late { sent } else { usual.max(over).clamp(sent, last) };
+                let at = if is_late {
+                    sent
+                } else {
+                    usual.min(end_of_move(trace, sent)).max(over).clamp(sent, last)
+                };
                 self.items.push((at, Item::End(id)));
             }
 

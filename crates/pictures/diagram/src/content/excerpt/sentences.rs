@@ -4,6 +4,7 @@ use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::scenario::moves::PlayedMove;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{Cause, EventKind, Trace};
 use lightcone_sim::{Action, NodeId, Session};
@@ -89,10 +90,18 @@ impl Excerpt {
     pub(super) fn add_notes(&mut self, session: &dyn Session, view: &View, chosen: &Chosen) {
         let trace = session.trace();
         let mut clocks = None;
+        let outcomes = self.items.iter().filter_map(|(_, item)| match item {
+            Item::Event(id, sentences) if !sentences.is_empty() => Some(*id),
+            _ => None,
+        });
+        let outcomes: Set<EventId> = outcomes.collect();
         for &id in chosen.events.values() {
             let plain = |words| ("back-word", words);
             let is_timed = chosen.waits.iter().any(|wait| wait.end == id && wait.set.node == id.node);
+            let turns_byzantine = trace.event(id).is_some_and(|it| it.kind == EventKind::Byzantine);
+            let has_effect = !trace.sends(id).is_empty() || outcomes.contains(&id);
             let cause = event_words::fault(session, id, true)
+                .or_else(|| turns_byzantine.then(|| ("fault-word", "starts to lie".to_owned())))
                 .or_else(|| event_words::change(session, id, true).map(plain))
                 .or_else(|| timer(session, id).filter(|_| !is_timed).map(plain));
             let pinned = session.scenario().script.iter().filter_map(|entry| match &entry.action {
@@ -110,7 +119,7 @@ impl Excerpt {
                 .chain(own.filter(|it| !it.words.is_empty()).map(|it| ("label in-story", it.words.clone())))
                 .chain(self.call_words(session, id).map(|words| ("label client", words)))
                 .chain(event_words::deletion(session, id).map(|words| ("fault-word", words)))
-                .chain(event_words::reading(session, id, true).filter(|_| !trace.sends(id).is_empty()))
+                .chain(event_words::reading(session, id, true).filter(|_| has_effect))
                 .chain(pinned);
             let notes: Vec<Note> = all.map(|(class, words)| note(session, id.node, class, words)).collect();
             self.notes.extend((!notes.is_empty()).then_some((id, notes)));

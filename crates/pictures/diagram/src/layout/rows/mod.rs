@@ -204,7 +204,9 @@ impl Plan {
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
         let (placed, no_events) = ((lanes, (HEADS * em).ceil()), EventLayout::bare(trace, 0.0));
         let bare = Layout::bare(session, (view.clone(), space), placed, stales, no_events);
-        let mut stage = Layout { ink: rows.ink, bands, ..bare }.with_tail(known, session);
+        let folds =
+            Rc::new(Folds { focus: Some(Marks { is_story: true, ..Marks::default() }), ..Folds::default() });
+        let mut stage = Layout { ink: rows.ink, bands, folds, ..bare }.with_tail(known, session);
         let feet = Feet::make_room(&mut stage, session, &across);
         Plan { rows, excerpt, across, stage, feet }
     }

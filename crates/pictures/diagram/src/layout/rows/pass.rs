@@ -17,6 +17,8 @@ use crate::content::excerpt::{Excerpt, Item, Sentence};
 /// The least height of an arrow, and the least distance between two dots on a lane.
 const HOP: f64 = 1.2;
 const DOT: f64 = 0.7;
+/// An arrow of the least height looks flat beyond this width.
+const WIDE: f64 = 9.0;
 /// The distance between the rows that are tried, and the number of tries.
 const STEP: f64 = 0.2;
 const TRIES: u32 = 45;
@@ -31,7 +33,7 @@ pub(super) struct Pass<'a> {
     pub session: &'a dyn Session,
     pub excerpt: &'a Excerpt,
     pub across: &'a Across,
-    pub hop: f64,
+    spread: f64,
     dot: f64,
     pub pieces: Pieces,
     pub taken: Taken,
@@ -64,7 +66,7 @@ impl<'a> Pass<'a> {
             session,
             excerpt,
             across,
-            hop: HOP * spread,
+            spread,
             dot: DOT * spread.sqrt(),
             pieces: Pieces::default(),
             taken: Taken::default(),
@@ -84,6 +86,12 @@ impl<'a> Pass<'a> {
 
     pub fn trace(&self) -> &'a Trace {
         self.session.trace()
+    }
+
+    /// The least height of an arrow that is so wide. A picture with room to spare gives more to the wide ones.
+    pub fn hop(&self, width: f64) -> f64 {
+        let for_width = (self.spread - 1.0).min(1.0) * (width.abs() / WIDE - 1.0).clamp(0.0, 1.5);
+        HOP * (self.spread + for_width)
     }
 
     pub fn floor(&self) -> f64 {
@@ -126,7 +134,7 @@ impl<'a> Pass<'a> {
     fn begin_move(&mut self, at: Key, title: &str) {
         self.write_waiting();
         let is_first = self.pieces.rules.is_empty() && self.taken.count() == 0;
-        self.ceiling = if is_first { self.margin_floor } else { self.floor() + AROUND_RULE * self.hop / HOP };
+        self.ceiling = if is_first { self.margin_floor } else { self.floor() + AROUND_RULE * self.spread };
         self.pieces.rules.push((at, self.ceiling));
         self.pieces.rows.push((at, self.ceiling));
 
@@ -158,6 +166,8 @@ impl<'a> Pass<'a> {
     fn name_walls(&mut self, at: Key) {
         let named = self.named_until.replace(at.instant());
         for wall in self.across.walls_at(at).filter(|wall| Some(wall.from) > named) {
+            // A wall that has just begun is drawn as far as its name.
+            self.pieces.rows.push((at, self.row + HOP));
             if !self.write_beside_wall(wall, at) {
                 self.write_line(self.row.max(self.margin_row()), "band-name", &wall.words, at);
             }
@@ -202,7 +212,7 @@ impl<'a> Pass<'a> {
         };
         let own = self.end_of(first).and_then(kind);
         let mut round = vec![first];
-        if own.is_none() || !self.excerpt.items[first].1.sentences().is_empty() {
+        if own.is_none() {
             return round;
         }
 
@@ -276,7 +286,7 @@ impl<'a> Pass<'a> {
     /// An event lies a dot after its lane's last event, and a row after its message left.
     fn least_row(&self, end: &End) -> f64 {
         let message = end.message.map(|id| self.excerpt.message(id));
-        let left = message.and_then(|it| self.pieces.events.get(&it.sender?)).map_or(0.0, |y| y + self.hop);
+        let left = end.message.and_then(|id| self.way_of(id, 0.0)).map_or(0.0, |way| way.to.1);
         let left = end.message.and_then(|id| self.held.get(&id)).map_or(left, |(_, y)| y + HOP);
         let Some(id) = end.event else { return left };
 

@@ -103,7 +103,7 @@ impl Pass<'_> {
         let mut coming: Vec<(Kind, Area)> = passing
             .filter_map(|&id| Some((id, self.way_of(id, y + 0.4)?)))
             .chain(leaving.iter().copied())
-            .chain(waiting.map(|(&id, &from)| (id, Line { from, to: (from.0, y + self.hop) })))
+            .chain(waiting.map(|(&id, &from)| (id, Line { from, to: (from.0, y + self.hop(0.0)) })))
             .map(|(id, line)| (Kind::Arrow(self.excerpt.message(id).round), Area::along(line)))
             .collect();
 
@@ -130,17 +130,19 @@ impl Pass<'_> {
     }
 
     /// The line from a message's sender to its receiver's lane at `y`.
-    fn way_of(&self, id: MsgId, y: f64) -> Option<Line> {
+    pub(super) fn way_of(&self, id: MsgId, y: f64) -> Option<Line> {
         let message = self.excerpt.message(id);
         let from = (self.across.x(id.node), *self.pieces.events.get(&message.sender?)?);
-        Some(Line { from, to: (self.across.x(message.to), y.max(from.1 + self.hop)) })
+        let to = self.across.x(message.to);
+        Some(Line { from, to: (to, y.max(from.1 + self.hop(to - from.0))) })
     }
 
     /// The flattest lines that the messages of an event at `y` can take.
     fn leaving(&self, event: EventId, y: f64) -> Vec<(MsgId, Line)> {
         let all = self.sent_at(event).map(|id| (id, self.excerpt.message(id).to));
-        let line = |to| Line { from: (self.across.x(event.node), y), to: (self.across.x(to), y + self.hop) };
-        all.filter(|&(_, to)| to != event.node).map(|(id, to)| (id, line(to))).collect()
+        let from = self.across.x(event.node);
+        let line = |to: f64| Line { from: (from, y), to: (to, y + self.hop(to - from)) };
+        all.filter(|&(_, to)| to != event.node).map(|(id, to)| (id, line(self.across.x(to)))).collect()
     }
 
     /// The row's strokes, from the longest to the shortest. Messages that one wall stops share one, which counts them.

@@ -135,7 +135,7 @@ impl Layout {
         };
         let sampled = span.unwrap_or((Ns::ZERO, Ns::NEVER));
         let with_clock = |survey: Survey| {
-            if self.told.is_some() && view.focus.is_none() { survey.with_clock(session) } else { survey }
+            if self.is_story() && view.focus.is_none() { survey.with_clock(session) } else { survey }
         };
         let (mut survey, decisions) = match known.filter(is_alike) {
             Some(known) => (known.tail.survey.clone(), known.tail.decisions.clone()),
@@ -172,6 +172,10 @@ impl Layout {
         self
     }
 
+    fn is_story(&self) -> bool {
+        self.told.is_some() || self.folds.focus.as_ref().is_some_and(|focus| focus.is_story)
+    }
+
     /// The length of the tail when it shows an answer, in px. Below vertical lanes, that is a line for each lane, one
     /// for the title, and two to spare.
     fn room_for_answer(&self) -> f64 {
@@ -194,7 +198,7 @@ impl Layout {
         let px = match self.view.state {
             None => along * SHARE.0,
             Some(_) if self.view.has_auto_state() => {
-                let is_beside_story = self.told.is_some() && self.view.flow == Flow::LeftToRight;
+                let is_beside_story = self.is_story() && self.view.flow == Flow::LeftToRight;
                 (along * if is_beside_story { STORY_SHARE } else { AUTO_SHARE })
                     .min(self.room_for_auto_state() - 1.0)
             }

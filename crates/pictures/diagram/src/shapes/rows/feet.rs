@@ -89,19 +89,22 @@ fn draw_shelf(signs: &mut Signs, layout: &Layout, feet: &Feet, shelf: &Shelf, ce
         }
     };
 
+    let whole = |cell: &Cell, height| arrange(&[cell], (feet.room, height), false).cells.swap_remove(0);
+
     // The entries of logs stand below each other, so that those of one index share a row.
     let indices: Set<u64> =
         cells.iter().flat_map(|(_, cell)| cell.entries()).map(|(entry, _)| entry.index).collect();
     for (row, &index) in indices.iter().skip(indices.len().saturating_sub(shelf.rows)).enumerate() {
         draw_row(row, &format!("{name} {index}"), shelf.top + (row as f64 + 0.5) * LINE.0, &|cell| {
+            if row == 0 && cell.log_length() == 0 {
+                return whole(cell, LINE.0);
+            }
             let own = cell.entries().filter(|(entry, _)| entry.index == index);
             own.map(|(_, piece)| PlacedPiece { x: 0.0, y: 0.0, piece: piece.clone() }).collect()
         });
     }
     if indices.is_empty() && !cells.is_empty() {
         let height = shelf.rows as f64 * LINE.0;
-        draw_row(0, name, shelf.top + height / 2.0, &|cell| {
-            arrange(&[cell], (feet.room, height), false).cells.swap_remove(0)
-        });
+        draw_row(0, name, shelf.top + height / 2.0, &|cell| whole(cell, height));
     }
 }
