@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 use std::rc::Rc;
 
-use lightcone_diagram::Flow;
+use lightcone_diagram::{Flow, Rows};
 use lightcone_formats::slides::{Deck, SIZE};
 use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_raster::{FONTS, Painter};
@@ -66,7 +66,10 @@ pub(super) fn draw(
     let simulation = Simulation::new(crate::source::open(registry, source, streams)?, budget)?;
     simulation.needs(500, 500, "draw it")?;
     let (run, screen) = (simulation.session.as_ref(), screen(&simulation, picture)?);
-    if picture.flow == Some(Flow::TopToBottom) && !(screen.story(run).is_some() && screen.has_rows(run)) {
+    let can_run_down =
+        screen.story(run).is_some() && screen.has_rows(run) && Rows::can_run_down(run, &screen.picture.view);
+    let maker = if picture.flow == Some(Flow::LeftToRight) { maker.across() } else { maker };
+    if picture.flow == Some(Flow::TopToBottom) && !can_run_down {
         return Failure::bad(
             "in a deck, time runs down only for a story of up to ten lanes. Leave out --flow",
         );

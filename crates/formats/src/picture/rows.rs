@@ -1,6 +1,6 @@
 //! Lays out a run's story in rows, as a picture in which time runs down.
 
-use lightcone_diagram::{AUTO_STATE, Fit, Height, Layout, Rows, Selected};
+use lightcone_diagram::{AUTO_STATE, Fit, Flow, Height, Layout, Rows, Selected};
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
@@ -12,9 +12,15 @@ use super::{Picture, PictureLayout, Screen, fit};
 const NATURAL_WIDTH_EM: f64 = 72.0;
 
 impl Screen {
-    /// Whether this screen's story is drawn in rows. States have columns.
+    /// Whether this screen's story can be drawn in rows. States, and a run as one node sees it, have columns.
     pub fn has_rows(&self, session: &dyn Session) -> bool {
-        !self.shows_states && Rows::serves(session, &self.picture.sized_view())
+        !self.shows_states && session.trace().viewer().is_none()
+    }
+
+    /// Whether a single picture of this screen's story is drawn in rows.
+    pub(super) fn runs_down(&self, session: &dyn Session) -> bool {
+        let view = self.picture.sized_view();
+        self.has_rows(session) && view.flow == Flow::TopToBottom && Rows::can_run_down(session, &view)
     }
 
     /// Lays out the story of the moments after `after` and up to `end`. A picture of a fixed size folds moves away until the
@@ -60,7 +66,7 @@ impl Picture {
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
         let room = self.size.room();
         let mut space = fit::frame(session, &view, room, None);
-        if room.is_none() {
+        if room.is_none() && view.flow == Flow::TopToBottom {
             space.across_px = self.size.width().unwrap_or(NATURAL_WIDTH_EM * view.text_px);
         }
 

@@ -59,7 +59,7 @@ impl Screen {
             telling.from = Key::end_of(Ns(before));
         }
 
-        if self.has_rows(session) {
+        if self.runs_down(session) {
             // Rows never squeeze, so many lanes on narrow paper would shrink the type.
             let rows = self.lay_rows(session, story, telling.from, telling.now, None);
             if rows.text_px() >= rows.layout.view().text_px - 0.01 {

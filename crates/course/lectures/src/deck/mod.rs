@@ -42,6 +42,7 @@ pub struct SlideMaker<'a> {
     theme: Theme,
     links: Links<'a>,
     is_for_phone: bool,
+    runs_across: bool,
 }
 
 /// The target of the slides' links.
@@ -62,12 +63,19 @@ impl<'a> SlideMaker<'a> {
             theme,
             links: address.map_or(Links::None, Links::Published),
             is_for_phone: false,
+            runs_across: false,
         }
     }
 
     /// For slides that the page shows itself. Each slide's link is the fragment that opens its run.
     pub fn within_page(registry: &'a [ProtocolEntry], theme: Theme) -> SlideMaker<'a> {
-        SlideMaker { registry, theme, links: Links::SamePage, is_for_phone: false }
+        SlideMaker { links: Links::SamePage, ..SlideMaker::new(registry, theme, None) }
+    }
+
+    /// Lets time run across in the slides of a story too. Otherwise it runs down there, for up to ten lanes.
+    #[must_use]
+    pub fn across(self) -> Self {
+        SlideMaker { runs_across: true, ..self }
     }
 
     /// If the item names a lab, the caller reads that lab and passes it in.

@@ -19,7 +19,7 @@ pub(super) fn slides(
     story: &Story,
     screen: &Screen,
     drafts: &[Draft],
-    theme: Theme,
+    (flow, theme): (Flow, Theme),
 ) -> Vec<Slide> {
     let mut slides = Vec::new();
     while slides.len() < drafts.len() {
@@ -27,7 +27,7 @@ pub(super) fn slides(
         let told = drafts[..slides.len()].iter().map(|it| it.now).rfind(|&now| now < rest[0].now);
         let lay = |count: usize| {
             let mut screen = for_slide(screen, figure_room(&rest[..count]), MIN_TEXT_PX);
-            screen.picture.view.flow = Flow::TopToBottom;
+            screen.picture.view.flow = flow;
             screen.lay_rows(run, story, Key::START, rest[count - 1].now, told.or(Some(Key::START)))
         };
 

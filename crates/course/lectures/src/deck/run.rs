@@ -1,7 +1,7 @@
 //! The slides of a run, a sketch or a lesson.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Focus, Ink, lane_order};
+use lightcone_diagram::{Flow, Focus, Ink, Rows, lane_order};
 use lightcone_exercises::puzzle::Puzzle;
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
@@ -173,13 +173,16 @@ impl SlideMaker<'_> {
         screen: &Screen,
         drafts: Vec<Draft>,
     ) -> Vec<Slide> {
-        if screen.has_rows(run) && !self.is_for_phone {
-            return rows::slides(run, story, screen, &drafts, self.theme);
-        }
+        let is_down = !self.runs_across && Rows::can_run_down(run, &screen.picture.view);
+        let flow = if is_down { Flow::TopToBottom } else { Flow::LeftToRight };
+        let mut slides = if screen.has_rows(run) {
+            rows::slides(run, story, screen, &drafts, (flow, self.theme))
+        } else {
+            Pages::new(run, story, screen, &drafts, self.theme).slides(&drafts)
+        };
 
         // A story's picture shows every lane. If a slide cannot hold that, try the diagram of all messages for it,
         // which can hide idle lanes.
-        let mut slides = Pages::new(run, story, screen, &drafts, self.theme).slides(&drafts);
         if overfull(&slides) > 0 {
             for (slide, scene) in slides.iter_mut().zip(self.all_messages(run, screen, drafts.clone())) {
                 if !slide.holds_figure() && scene.holds_figure() {

@@ -94,15 +94,20 @@ impl Layout {
         });
         body.rows(&RowPainter { layout: self, rows, moment: &moment });
         heads.now(LayerKind::Heads.name(), &|pen| {
-            feet::names(pen, self, session);
+            match self.view.flow {
+                Flow::TopToBottom => feet::names(pen, self, session),
+                Flow::LeftToRight => heads::heads(pen, self, session, frame.now),
+            }
             heads::hidden_lanes(pen, self, session);
             heads::left_out(pen, self, &rows.pieces.unplaced);
         });
 
         if let Some(mut tail) = self.state_of(session, frame) {
-            let mut pen = Pen::new(self.view.flow);
-            feet::draw(&mut pen, self, &rows.feet, session, frame.now);
-            Rc::make_mut(&mut tail.shapes).extend(pen.shapes);
+            if self.view.flow == Flow::TopToBottom {
+                let mut pen = Pen::new(self.view.flow);
+                feet::draw(&mut pen, self, &rows.feet, session, frame.now);
+                Rc::make_mut(&mut tail.shapes).extend(pen.shapes);
+            }
             heads.layers.push(tail);
         }
         self.scene_of(&moment, heads.layers, body.layers)

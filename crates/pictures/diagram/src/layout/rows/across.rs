@@ -1,12 +1,13 @@
-//! Divides the width of a picture in rows among the margin and the lanes, in em.
+//! Divides the width of a picture in rows among the margin and the lanes, in em. If time runs across, that is its height.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted;
 use lightcone_sim::trace::{Instant, Trace};
 use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
 
+use super::margin::MARGIN_ACROSS;
 use crate::base::text::{BOLD, LONG_WORD, width};
-use crate::base::view::View;
+use crate::base::view::{Flow, View};
 use crate::content::excerpt::Excerpt;
 use crate::content::names::name_of;
 use crate::content::sides::{lane_order_for, partitions_until};
@@ -23,6 +24,8 @@ const OUTSIDE: f64 = 0.5;
 /// The margin grows only while the gaps between lanes stay this wide.
 const AMPLE_GAP: f64 = 9.0;
 const MAX_GAP: f64 = 16.0;
+/// The least, the usual and the greatest gap between horizontal lanes.
+const GAP_ACROSS: (f64, f64, f64) = (2.4, 4.6, 8.0);
 /// The width of a gap with a wall in it, in ordinary gaps.
 const WALLED: f64 = 1.7;
 /// What a wall takes from the two bays beside it.
@@ -37,6 +40,8 @@ pub(super) struct Across {
     /// From left to right.
     lanes: Vec<(NodeId, f64)>,
     walls: Vec<Wall>,
+    /// Whether time runs down. Otherwise the pass's x runs down the page, and its y to the right.
+    pub is_down: bool,
     pub gap: f64,
     /// The width of the margin, which may be 0.
     pub margin: f64,
@@ -108,10 +113,14 @@ impl Across {
             order.windows(2).map(|pair| if is_walled(pair) { WALLED } else { 1.0 }).collect();
 
         let gaps = steps.iter().sum::<f64>() + 2.0 * OUTSIDE;
-        let margin = margin(room, gaps);
-        let least = least_gap(session, excerpt, &order);
-        let least = if steps.contains(&WALLED) { least.max((2.0 * least + WALL) / WALLED) } else { least };
-        let gap = ((room - margin) / gaps).min(MAX_GAP).max(least);
+        let is_down = view.flow == Flow::TopToBottom;
+        let (margin, least, most) = match is_down {
+            true => (margin(room, gaps), least_gap(session, excerpt, &order), MAX_GAP),
+            false => (MARGIN_ACROSS, if room > 0.0 { GAP_ACROSS.0 } else { GAP_ACROSS.1 }, GAP_ACROSS.2),
+        };
+        let is_tight = is_down && steps.contains(&WALLED);
+        let least = if is_tight { least.max((2.0 * least + WALL) / WALLED) } else { least };
+        let gap = ((room - margin) / gaps).min(most).max(least);
         let width = room.max(margin + gaps * gap);
         let mut x = (margin + width - gaps * gap) / 2.0 + OUTSIDE * gap;
         let mut lanes = Vec::new();
@@ -119,7 +128,7 @@ impl Across {
             lanes.push((node, x));
             x += step * gap;
         }
-        Across { lanes, walls: Vec::new(), gap, margin, width }
+        Across { lanes, walls: Vec::new(), is_down, gap, margin, width }
     }
 
     pub fn lanes(&self, trace: &Trace, em: f64) -> Lanes {

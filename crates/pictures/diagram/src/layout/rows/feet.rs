@@ -41,8 +41,12 @@ pub(crate) struct Shelf {
 }
 
 impl Feet {
-    /// Changes the tail of `stage`, which is a table, to fit the feet.
+    /// Changes the tail of `stage`, which is a table, to fit the feet. Horizontal lanes keep the table, and have their
+    /// roles at their heads.
     pub(super) fn make_room(stage: &mut Layout, session: &dyn Session, across: &Across) -> Feet {
+        if !across.is_down {
+            return Feet::default();
+        }
         let em = stage.view.text_px;
         let room = across.gap - APART;
         let lines = stage.lanes.shown().iter().map(|&node| role_lines(stage, session, node, room)).max();

@@ -61,14 +61,19 @@ impl Folding {
         let claimed: Set<usize> =
             causes.iter().chain(&evidence).chain([&next]).map(|&at| move_of(at)).collect();
         borders.retain(|&at| at >= before_news || starts.contains(&at) || claimed.contains(&move_of(at)));
+        let has_outcome_after = |at: Key| {
+            let later = outcomes.get(outcomes.partition_point(|it| it.end() <= at));
+            later.is_some_and(|it| move_of(it.end()) == move_of(at))
+        };
+        borders.retain(|&at| starts.contains(&at) || has_outcome_after(at));
         let all: Vec<Span> = sections(whole, borders).collect();
 
         let claim = |index: usize, span: Span| match index {
             _ if index + 1 == all.len() => Claim::Last,
             _ if evidence.iter().any(|&at| span.has(at)) => Claim::Evidence,
-            _ if span.after >= before_news => Claim::News,
+            _ if span.end > before_news => Claim::News,
             _ if causes.iter().any(|&at| span.has(at)) => Claim::Cause,
-            _ if span.end == before_news => Claim::Context,
+            _ if all[index + 1].end > before_news => Claim::Context,
             _ => Claim::None,
         };
         let mut sections: Vec<_> =

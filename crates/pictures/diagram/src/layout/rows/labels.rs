@@ -1,4 +1,4 @@
-//! The spots at which a text can stand: a label along its arrow, and a note beside its dot. Lengths are in em.
+//! The spots at which a text can stand where time runs down: a label along its arrow, and a note beside its dot. Lengths are in em.
 
 use crate::base::place::PlacedText;
 use crate::base::scene::Anchor;
@@ -7,7 +7,7 @@ use crate::layout::geometry::{Area, Line};
 
 /// The height of one line's letters, and the distance between the lines of a label.
 const LETTERS: f64 = 1.04;
-const PITCH: f64 = 1.1;
+pub(super) const PITCH: f64 = 1.1;
 /// The sine of the steepest arrow that can carry a label.
 const MAX_SLOPE: f64 = 0.66;
 /// The distances between a label and its arrow. The larger ones clear a head or a cross, and a violation's ring.
@@ -20,6 +20,8 @@ pub(super) struct Spot<'a> {
     pub area: Area,
     lines: &'a [String],
     anchor: Anchor,
+    /// Whether time runs down, so that `area` is in the coordinates of the page.
+    is_down: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +34,7 @@ pub(super) enum Side {
     AtEnd,
 }
 
-fn half_size(lines: &[String]) -> (f64, f64) {
+pub(super) fn half_size(lines: &[String]) -> (f64, f64) {
     (widest(lines) * BOLD / 2.0, (LETTERS + PITCH * (lines.len().max(1) - 1) as f64) / 2.0)
 }
 
@@ -58,6 +60,7 @@ pub(super) fn spots(arrow: Line, bay: (f64, f64), side: Side, lines: &[String]) 
         area: Area::upright(x, arrow.to.1 + below + half.1, half.0, half.1),
         lines,
         anchor: Anchor::Middle,
+        is_down: true,
     };
     let is_at_end = bay.0 - 1.0 < arrow.to.0 && arrow.to.0 < bay.1 + 1.0;
     [0.55, 1.0].map(spot).into_iter().filter(|_| is_at_end).collect()
@@ -77,7 +80,12 @@ fn along(arrow: Line, bay: (f64, f64), side: Side, lines: &[String]) -> impl Ite
         let away = (half.1 + lift) / cos * if side == Side::Above { -1.0 } else { 1.0 };
         let y = left.1 + (x - left.0) * sin / cos + away;
         let is_on_arrow = left.0 < x - half.0 / 2.0 && x + half.0 / 2.0 < right.0;
-        is_on_arrow.then_some(Spot { area: Area { x, y, half, turn }, lines, anchor: Anchor::Middle })
+        is_on_arrow.then_some(Spot {
+            area: Area { x, y, half, turn },
+            lines,
+            anchor: Anchor::Middle,
+            is_down: true,
+        })
     })
 }
 
@@ -93,12 +101,23 @@ pub(super) fn beside(
     let fits = 2.0 * half.0 + 0.2 <= bay.1 - bay.0 + 1e-6;
     let shifts =
         [0.0, half.1 - LETTERS / 2.0, half.1 + 0.1, -half.1 - 0.15].into_iter().filter(move |_| fits);
-    shifts.map(move |shift| Spot { area: Area::upright(x, y + shift, half.0, half.1), lines, anchor })
+    shifts.map(move |shift| Spot {
+        area: Area::upright(x, y + shift, half.0, half.1),
+        lines,
+        anchor,
+        is_down: true,
+    })
 }
 
-impl Spot<'_> {
+impl<'a> Spot<'a> {
+    /// A level text in a picture whose time runs across.
+    pub fn level(area: Area, lines: &'a [String]) -> Spot<'a> {
+        Spot { area, lines, anchor: Anchor::Middle, is_down: false }
+    }
+
     pub fn texts(&self) -> Vec<PlacedText> {
         let Area { x, y, half, turn: (cos, sin) } = self.area;
+        let ((x, y), half) = if self.is_down { ((x, y), half) } else { ((y, x), (half.1, half.0)) };
         let along = match self.anchor {
             Anchor::Start => -half.0,
             Anchor::Middle => 0.0,

@@ -11,16 +11,18 @@
 //! 1. `folding.rs` chooses the parts of the run that fit. `content/excerpt` chooses their marks, and gives each text its words.
 //! 2. `across.rs` divides the width among the margin and the lanes, and `feet.rs` makes room for roles and states.
 //! 3. `pass.rs` goes through the excerpt once. It puts each event into the first row in which its arrow and its texts are
-//!    clear of all that is there (`row.rs`, `taken.rs`). `texts.rs` finds a text's spot among those of `labels.rs`, and `margin.rs` writes the
+//!    clear of all that is there (`row.rs`, `taken.rs`). `texts.rs` finds a text's spot among those of `labels.rs` or `level.rs`, and `margin.rs` writes the
 //!    sentences.
 //!
 //! Nothing depends on the playhead: each piece has the moment from which it shows. The pass works in em, with x across the
-//! lanes and y down the page. The finished [`Layout`] is in px.
+//! lanes and y along them. The finished [`Layout`] is in px. The same pass serves a picture whose time runs across: its rows
+//! are then columns, and its margin lies above the lanes.
 
 mod across;
 pub(crate) mod feet;
 mod folding;
 mod labels;
+mod level;
 mod margin;
 mod pass;
 pub(crate) mod pieces;
@@ -43,13 +45,14 @@ use self::pass::Pass;
 use self::pieces::{Pieces, Way};
 use crate::base::ink::Ink;
 use crate::base::scene::Scene;
-use crate::base::view::{Flow, Frame, Space, TimeScale, View};
+use crate::base::view::{Frame, Space, TimeScale, View};
 use crate::content::excerpt::{Excerpt, Span};
 use crate::content::focus::Marks;
 use crate::content::fold::{Folds, summary_of};
 use crate::content::stale::stales;
 use crate::layout::bands::{bands, open_gates};
 use crate::layout::event_layout::{Arrow, EventLayout};
+use crate::layout::gutter::gutter;
 use crate::layout::lane_spans::lane_spans;
 use crate::layout::scale::{Axis, Curve};
 use crate::layout::slots::place_quiet;
@@ -115,12 +118,9 @@ pub(crate) struct RowLayout {
 }
 
 impl Rows {
-    /// Whether this view of a story can be drawn in rows.
-    pub fn serves(session: &dyn Session, view: &View) -> bool {
-        let trace = session.trace();
-        view.flow == Flow::TopToBottom
-            && trace.viewer().is_none()
-            && across::nodes(trace, view).len() <= MAX_LANES
+    /// Whether a run has few enough lanes for time to run down.
+    pub fn can_run_down(session: &dyn Session, view: &View) -> bool {
+        across::nodes(session.trace(), view).len() <= MAX_LANES
     }
 }
 
@@ -202,7 +202,8 @@ impl Plan {
         across.add_walls(session.scenario(), &bands, em);
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
-        let (placed, no_events) = ((lanes, (HEADS * em).ceil()), EventLayout::bare(trace, 0.0));
+        let heads = if across.is_down { HEADS * em } else { gutter(session, &lanes, view) };
+        let (placed, no_events) = ((lanes, heads.ceil()), EventLayout::bare(trace, 0.0));
         let bare = Layout::bare(session, (view.clone(), space), placed, stales, no_events);
         let folds =
             Rc::new(Folds { focus: Some(Marks { is_story: true, ..Marks::default() }), ..Folds::default() });

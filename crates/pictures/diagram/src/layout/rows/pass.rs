@@ -3,7 +3,7 @@
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::{Map, Set};
-use lightcone_sim::trace::{Instant, Trace};
+use lightcone_sim::trace::{FateKind, Instant, Trace};
 use lightcone_sim::{NodeId, Session};
 
 use super::across::Across;
@@ -17,6 +17,8 @@ use crate::content::excerpt::{Excerpt, Item, Sentence};
 /// The least height of an arrow, and the least distance between two dots on a lane.
 const HOP: f64 = 1.2;
 const DOT: f64 = 0.7;
+/// Where time runs across, hops and steps are so much longer: a label is wider than it is high.
+const SIDEWAYS: f64 = 2.0;
 /// An arrow of the least height looks flat beyond this width.
 const WIDE: f64 = 9.0;
 /// The distance between the rows that are tried, and the number of tries.
@@ -42,6 +44,8 @@ pub(super) struct Pass<'a> {
     /// The present move's thin line. No text reaches above it.
     pub ceiling: f64,
     pub margin_floor: f64,
+    /// Where time runs across, the titles of moves have their own lines. This is where the latest one ends.
+    pub title_floor: f64,
     /// The row of each round's latest label.
     pub labelled: Map<usize, f64>,
     /// The messages whose sender has its row, and whose arrow has not.
@@ -73,6 +77,7 @@ impl<'a> Pass<'a> {
             row: 0.0,
             ceiling: 0.0,
             margin_floor: 0.0,
+            title_floor: 0.0,
             labelled: Map::new(),
             in_flight: Vec::new(),
             held: Map::new(),
@@ -91,11 +96,11 @@ impl<'a> Pass<'a> {
     /// The least height of an arrow that is so wide. A picture with room to spare gives more to the wide ones.
     pub fn hop(&self, width: f64) -> f64 {
         let for_width = (self.spread - 1.0).min(1.0) * (width.abs() / WIDE - 1.0).clamp(0.0, 1.5);
-        HOP * (self.spread + for_width)
+        HOP * if self.across.is_down { self.spread + for_width } else { self.spread * SIDEWAYS }
     }
 
     pub fn floor(&self) -> f64 {
-        self.taken.floor().max(self.margin_floor).max(self.row)
+        self.taken.floor().max(self.margin_floor).max(self.title_floor).max(self.row)
     }
 
     pub fn run(mut self) -> Pieces {
@@ -140,7 +145,7 @@ impl<'a> Pass<'a> {
 
         self.margin_floor = self.ceiling + AROUND_RULE / 2.0;
         self.row = self.margin_row();
-        self.write_line(self.row, "move-title", title, at);
+        self.write_title(self.row, title, at);
         self.began = Some(at);
     }
 
@@ -275,8 +280,9 @@ impl<'a> Pass<'a> {
     }
 
     fn first_clear(&mut self, ends: &[End], least: f64, form: Form) -> Option<f64> {
+        let length = if self.across.is_down { STEP } else { STEP * SIDEWAYS };
         let extras =
-            (0..if form == Form::Apart { TRIES_APART } else { TRIES }).map(|step| f64::from(step) * STEP);
+            (0..if form == Form::Apart { TRIES_APART } else { TRIES }).map(|step| f64::from(step) * length);
         extras
             .into_iter()
             .find(|&extra| self.try_row(ends, least + extra, extra, form))
@@ -288,7 +294,12 @@ impl<'a> Pass<'a> {
         let message = end.message.map(|id| self.excerpt.message(id));
         let left = end.message.and_then(|id| self.way_of(id, 0.0)).map_or(0.0, |way| way.to.1);
         let left = end.message.and_then(|id| self.held.get(&id)).map_or(left, |(_, y)| y + HOP);
-        let Some(id) = end.event else { return left };
+        let Some(id) = end.event else {
+            let record = end.message.and_then(|id| self.trace().message(id));
+            let crash =
+                record.filter(|it| it.fate.kind == FateKind::ToCrashed).and_then(|it| self.lanes.get(&it.to));
+            return crash.map_or(left, |y| left.max(y + HOP));
+        };
 
         let step = if is_restart(self.trace(), id) { 0.0 } else { self.dot };
         let on_lane = self.lanes.get(&id.node).map_or(self.dot, |y| y + step);

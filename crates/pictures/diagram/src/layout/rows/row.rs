@@ -181,6 +181,7 @@ impl Pass<'_> {
             let long = (width(&self.words_of(id, true), BOLD) + 2.2).min(room - 0.35).max(1.0);
             // A label of many lines needs more width the more it leans.
             let drop = long / if form >= Form::Tight { 32.0 } else { 8.0 };
+            let drop = if self.across.is_down { drop } else { 4.0 * drop };
             Some(Stroke {
                 joins,
                 sent: end.at,

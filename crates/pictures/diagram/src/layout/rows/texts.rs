@@ -6,7 +6,8 @@ use lightcone_sim::order::Key;
 use lightcone_sim::sorted;
 
 use super::across::Wall;
-use super::labels::{Side, Spot, beside, forms, spots};
+use super::labels::{self, Side, Spot};
+use super::level;
 use super::pass::Pass;
 use super::pieces::{Owner, Stroke, Text, Way};
 use super::row::{DOT, End, Form};
@@ -73,6 +74,7 @@ impl Pass<'_> {
         }
         let is_short = strokes.iter().all(|it| (it.line.to.0 - it.line.from.0).abs() < SHORT);
         let sides = match form {
+            _ if !self.across.is_down => &[Side::Above, Side::Below][..],
             _ if is_short => &[Side::AtStart, Side::AtEnd][..],
             _ if extra < WORTH_FOR_ABOVE => &[Side::Above][..],
             Form::Apart | Form::Whole | Form::MarginNotes => &[Side::Above, Side::Below],
@@ -102,10 +104,11 @@ impl Pass<'_> {
                 Side::AtStart => (start + 0.1, bay.1),
                 _ => bay,
             });
-            let forms: Vec<_> = bays.map(|bay| (bay, forms(words, bay.1 - bay.0))).collect();
-            let mut spots = forms.iter().flat_map(|(bay, forms)| {
-                forms.iter().flat_map(|lines| spots(stroke.line, *bay, side, lines))
-            });
+            let forms: Vec<_> = bays.map(|bay| (bay, self.forms(words, bay))).collect();
+            let find = if self.across.is_down { labels::spots } else { level::spots };
+            let mut spots = forms
+                .iter()
+                .flat_map(|(bay, forms)| forms.iter().flat_map(|lines| find(stroke.line, *bay, side, lines)));
             if let Some(spot) = spots.find(|spot| self.is_clear(spot, coming) && is_apart(spot)) {
                 let is_call = stroke.id.node.is_client() || message.to.is_client();
                 let class = if is_call { "label client in-story" } else { "label in-story" };
@@ -126,11 +129,12 @@ impl Pass<'_> {
             let bays =
                 bays.map(|bay| if x < bay.0 { (bay.0 + inset, bay.1) } else { (bay.0, bay.1 - inset) });
             let mut forms: Vec<_> =
-                bays.map(|bay| (bay, forms(&note.words, bay.1 - bay.0).swap_remove(0))).collect();
+                bays.map(|bay| (bay, self.forms(&note.words, bay).swap_remove(0))).collect();
             forms.retain(|(_, lines)| lines.join(" ").len() <= note.words.len());
             sorted::sort_by_key(&mut forms, |(_, lines)| lines.len());
 
-            let spots = forms.iter().flat_map(|(bay, lines)| beside((x, y), *bay, lines));
+            let spots: Vec<_> =
+                forms.iter().flat_map(|(bay, lines)| self.beside((x, y), *bay, lines)).collect();
             if !self.write_first_clear(spots, coming, note.class, Owner::Event(id), end.at) {
                 (form >= Form::MarginNotes).then(|| self.margin_notes.push(&note.sentence))?;
             }
@@ -150,7 +154,7 @@ impl Pass<'_> {
         let sign = (to.0 - from.0).signum();
         let lines = [format!("×{count}")];
         let bay = self.bay_beside(to.0, sign, stroke.from);
-        let spots = bay.into_iter().flat_map(|bay| beside(to, bay, &lines));
+        let spots: Vec<_> = bay.into_iter().flat_map(|bay| self.beside(to, bay, &lines)).collect();
         if self.write_first_clear(spots, coming, "fault-word", Owner::Message(stroke.id), stroke.from) {
             return Some(());
         }
@@ -162,22 +166,39 @@ impl Pass<'_> {
         let edges = [(wall.right, 1.0), (wall.left, -1.0)];
         let bays = edges.into_iter().filter_map(|(x, sign)| Some((x, self.bay_beside(x, sign, at)?)));
         let mut forms: Vec<_> =
-            bays.map(|(x, bay)| (x, bay, forms(&wall.words, bay.1 - bay.0).swap_remove(0))).collect();
+            bays.map(|(x, bay)| (x, bay, self.forms(&wall.words, bay).swap_remove(0))).collect();
         forms.retain(|(.., lines)| lines.join(" ") == wall.words && self.in_flight.is_empty());
         let y = self.row + 0.3;
-        let spots = forms.iter().flat_map(|(x, bay, lines)| beside((*x, y), *bay, lines));
+        let spots: Vec<_> =
+            forms.iter().flat_map(|(x, bay, lines)| self.beside((*x, y), *bay, lines)).collect();
         self.write_first_clear(spots, &[], "band-name", Owner::Margin, at)
     }
 
-    fn write_first_clear<'s>(
+    fn forms(&self, words: &str, bay: (f64, f64)) -> Vec<Vec<String>> {
+        if self.across.is_down {
+            labels::forms(words, bay.1 - bay.0)
+        } else {
+            vec![level::form(words, bay.1 - bay.0)]
+        }
+    }
+
+    fn beside<'s>(&self, point: (f64, f64), bay: (f64, f64), lines: &'s [String]) -> Vec<Spot<'s>> {
+        if self.across.is_down {
+            labels::beside(point, bay, lines).collect()
+        } else {
+            level::beside(point, bay, lines)
+        }
+    }
+
+    fn write_first_clear(
         &mut self,
-        mut spots: impl Iterator<Item = Spot<'s>>,
+        spots: Vec<Spot<'_>>,
         coming: &[(Kind, Area)],
         class: &'static str,
         owner: Owner,
         from: Key,
     ) -> bool {
-        let spot = spots.find(|spot| self.is_clear(spot, coming));
+        let spot = spots.into_iter().find(|spot| self.is_clear(spot, coming));
         spot.inspect(|spot| self.write(spot, class, owner, from)).is_some()
     }
 
