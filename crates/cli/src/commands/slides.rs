@@ -66,12 +66,14 @@ pub(super) fn draw(
     let simulation = Simulation::new(crate::source::open(registry, source, streams)?, budget)?;
     simulation.needs(500, 500, "draw it")?;
     let (run, screen) = (simulation.session.as_ref(), screen(&simulation, picture)?);
-    let can_run_down =
-        screen.story(run).is_some() && screen.has_rows(run) && Rows::can_run_down(run, &screen.picture.view);
+    let can_run_down = screen.story(run).is_some()
+        && !picture.rule
+        && screen.has_rows(run)
+        && Rows::can_run_down(run, &screen.picture.view);
     let maker = if picture.flow == Some(Flow::LeftToRight) { maker.across() } else { maker };
     if picture.flow == Some(Flow::TopToBottom) && !can_run_down {
         return Failure::bad(
-            "in a deck, time runs down only for a story of up to ten lanes. Leave out --flow",
+            "in a deck, time runs down only for a story of up to ten lanes, without its rule. Leave out --flow",
         );
     }
     let pace = if picture.frames { Pace::Steps } else { Pace::Highlights };

@@ -17,10 +17,7 @@ fn blocked_participants_stand_beside_a_vote_and_the_crash() {
     for evidence in [">yes t1<", ">crash<", ">blocked t1<"] {
         assert!(first("are blocked on t1: they know").contains(evidence), "{evidence}");
     }
-    assert!(
-        !first("A recovers. A aborts t1").contains(">aborted t1<"),
-        "the client's reply has only just left"
-    );
+    assert!(first("A recovers. A aborts t1").contains(">aborted t1<"), "a reply in flight has its label");
 
     let whole = lightcone(&["draw", run.path(), "--size", "slide", "-o", "-"]).out;
     assert!(whole.contains(">yes t1<") && whole.contains(">decided? t1<"), "narrow columns have labels");

@@ -273,6 +273,7 @@ impl PictureLayout {
             // At the end of an episode, show the rule of the event that its heading describes. The last event may be
             // only a later answer to a client.
             let outcome = self.columns().iter().find(|column| column.end == now).and_then(|it| it.event);
+            let outcome = outcome.or(self.layout.outcome_at(now));
             let card = Card::at(
                 session,
                 self.selected_event(session, now).or(outcome).or(session.trace().last_event(now)),

@@ -17,6 +17,7 @@ mod moves;
 mod order;
 mod readable;
 mod rows;
+mod rows_audit;
 mod run_decks;
 mod sign;
 mod skipped;

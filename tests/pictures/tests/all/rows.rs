@@ -1,24 +1,20 @@
-//! Stories in which time runs down.
+//! Stories in rows.
 
-use std::fs;
-use std::path::Path;
-
-use lightcone_diagram::audit::{self, illusions};
-use lightcone_diagram::{Flow, Geometry, Scene, Shape, Target};
+use lightcone_diagram::{Flow, Geometry, Scene, Shape};
 use lightcone_formats::picture::{PictureLayout, Screen, Size};
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_test_data::{input_text, sample};
+use lightcone_test_data::input_text;
 
 use crate::moves::{end, play, shapes, words};
 
-fn screen(size: Size) -> Screen {
+pub fn screen(size: Size) -> Screen {
     let mut screen = Screen::of(&Default::default(), false).expect("the default view");
     (screen.shows_story, screen.picture.size, screen.picture.view.flow) = (true, size, Flow::TopToBottom);
     screen
 }
 
-fn lay(session: &dyn Session, size: Size) -> PictureLayout {
+pub fn lay(session: &dyn Session, size: Size) -> PictureLayout {
     let screen = screen(size);
     let story = screen.story(session).filter(|_| screen.has_rows(session)).expect("a story in rows");
     screen.lay_rows(session, &story, Key::START, end(session), None)
@@ -36,67 +32,6 @@ fn position(scene: &Scene, wanted: &str) -> (f64, f64) {
         _ => None,
     };
     shapes(scene, "").find_map(position).unwrap_or_else(|| panic!("no “{wanted}” in: {}", words(scene)))
-}
-
-/// The path and the text of each demo.
-fn demos() -> Vec<(String, String)> {
-    let files =
-        |folder: &Path| fs::read_dir(folder).into_iter().flatten().map(|file| file.expect("a file").path());
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/demos");
-    let paths = files(&folder).flat_map(|protocol| Vec::from_iter(files(&protocol)));
-    let mut demos: Vec<_> = paths
-        .filter(|path| path.extension().is_some_and(|it| it == "moves"))
-        .map(|path| {
-            (
-                path.strip_prefix(&folder).expect("a demo").display().to_string(),
-                fs::read_to_string(path).expect("its text"),
-            )
-        })
-        .collect();
-    demos.sort();
-    demos
-}
-
-/// The messages that have an arrow, but whose words no label has.
-fn unnamed(session: &dyn Session, scene: &Scene) -> Vec<String> {
-    let squeezed = |text: &str| text.replace(' ', "");
-    let written = squeezed(&words(scene));
-    let labels = shapes(scene, "arrow").filter_map(|shape| match shape.target? {
-        Target::Message(id) => Some(session.message(id)?.label),
-        _ => None,
-    });
-    labels
-        .filter(|label| !written.contains(&squeezed(label)))
-        .map(|label| format!("“{label}” has no label"))
-        .collect()
-}
-
-/// All that is wrong with a run's pictures at three sizes.
-fn faults(name: &str, session: &dyn Session) -> Vec<String> {
-    let mut faults = Vec::new();
-    for size in [Size::Natural, Size::Slide, Size::Column] {
-        let layout = lay(session, size);
-        // Such a run has too many lanes for a column, and is not drawn in rows there.
-        if size == Size::Column && layout.text_px() < 12.0 {
-            continue;
-        }
-
-        let scene = layout.shapes(session, end(session)).0;
-        let mut found = unnamed(session, &scene);
-        found.extend(layout.unplaced(session, end(session)).iter().map(|it| format!("“{it}” has no room")));
-        found.extend(audit::view(&scene, &[], 12.0).findings.iter().map(ToString::to_string));
-        found.extend(illusions(&scene).iter().map(ToString::to_string));
-        found.extend(layout.warning(session, end(session)));
-        faults.extend(found.into_iter().map(|fault| format!("{name}, {size:?}: {fault}")));
-    }
-    faults
-}
-
-#[test]
-fn sweep_each_demo_names_its_arrows_and_overprints_nothing() {
-    let all = sample(demos()).flat_map(|(name, text)| faults(&name, &*play(&text)));
-    let faults: Vec<String> = all.collect();
-    assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
 
 #[test]
@@ -143,4 +78,64 @@ fn a_step_moves_no_text_and_no_arrow() {
     let earlier: Vec<_> = session.trace().moves().iter().map(|it| marks(it.just_before())).collect();
     assert!(earlier.iter().flatten().all(|mark| last.contains(mark)));
     assert!(earlier.is_sorted_by_key(Vec::len) && earlier[1].len() < last.len());
+}
+
+#[test]
+fn roles_and_states_stand_below_their_lanes() {
+    let scene = picture("raft; C crashes; A times out; write x=1 at A", Size::Slide);
+    for (name, below) in [("A", "leader, term 1"), ("B", "follower, term 1"), ("C", "down")] {
+        assert_eq!(position(&scene, name).0, position(&scene, below).0, "{below}");
+    }
+    assert!(words(&scene).contains("log 1 x=1"), "{}", words(&scene));
+}
+
+#[test]
+fn a_partition_that_leaves_a_server_out_names_its_links() {
+    let whole = words(&picture("raft; A times out; partition A | B C", Size::Slide));
+    assert!(whole.contains("partition A | B C") && !whole.contains("cuts"), "{whole}");
+
+    let text = "raft with 5 servers; C times out; partition D | A C E; 200 ms pass";
+    let partial = words(&picture(text, Size::Slide));
+    assert!(partial.contains("cuts D from A, C, E"), "{partial}");
+}
+
+#[test]
+fn a_slide_keeps_the_evidence_of_a_violation_and_folds_the_moves_between() {
+    let reads = "read x at A, reaching nobody; ".repeat(4);
+    let session = play(&format!(
+        "raft, variant = vote-not-persisted; A times out, reaching B; {reads} B restarts; C times out, reaching B"
+    ));
+    let slide = lay(&*session, Size::Slide);
+    let told = words(&slide.shapes(&*session, end(&*session)).0);
+    assert!(["A wins term 1", "Meanwhile:", "is broken"].iter().all(|it| told.contains(it)), "{told}");
+    assert!(!slide.lacks_evidence() && lay(&*session, Size::Box(1280, 300)).lacks_evidence());
+}
+
+#[test]
+fn repeated_timeouts_are_counted() {
+    let session = play("raft; B crashes; C crashes; A times out; 8 s pass");
+    let term = session.trace().status("A".parse().unwrap(), end(&*session)).unwrap().epoch.unwrap();
+    let told = words(&lay(&*session, Size::Slide).shapes(&*session, end(&*session)).0);
+    assert!(
+        told.contains("vote? 2") && told.contains(&format!("A times out {} more times", term - 2)),
+        "{told}"
+    );
+}
+
+#[test]
+fn a_phase_in_which_all_tell_all_is_one_band_unless_a_message_is_lost() {
+    let whole = picture("pbft; write x=1 at A", Size::Slide);
+    assert!(words(&whole).contains("prepare 1: from B, C, D to all"), "{}", words(&whole));
+    assert_eq!(shapes(&whole, "episode-mesh").count(), 2);
+
+    let parted = picture("pbft; D is cut off; write x=1 at A", Size::Slide);
+    assert_eq!(shapes(&parted, "episode-mesh").count(), 0, "{}", words(&parted));
+}
+
+#[test]
+fn a_fast_clock_has_denser_ticks() {
+    let scene =
+        picture("raft; A times out; B's clock runs 2 times as fast; A crashes; time passes", Size::Natural);
+    let [wrong, all] = ["clock-tick wrong", "clock-tick"].map(|class| shapes(&scene, class).count());
+    assert!(wrong > (all - wrong) / 2 && all > wrong, "{wrong} of {all}");
 }

@@ -173,7 +173,9 @@ impl SlideMaker<'_> {
         screen: &Screen,
         drafts: Vec<Draft>,
     ) -> Vec<Slide> {
-        let is_down = !self.runs_across && Rows::can_run_down(run, &screen.picture.view);
+        // The rule stands at the end of the lanes, so it would take half of their height.
+        let has_rule = screen.shows_rule && run.simulation().pseudocode().is_some();
+        let is_down = !self.runs_across && !has_rule && Rows::can_run_down(run, &screen.picture.view);
         let flow = if is_down { Flow::TopToBottom } else { Flow::LeftToRight };
         let mut slides = if screen.has_rows(run) {
             rows::slides(run, story, screen, &drafts, (flow, self.theme))

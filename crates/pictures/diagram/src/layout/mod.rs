@@ -6,6 +6,7 @@ pub(crate) mod bands;
 pub(crate) mod bar_scale;
 pub(crate) mod bars;
 pub(crate) mod cache;
+pub(crate) mod clock_ticks;
 pub(crate) mod cluster;
 pub(crate) mod cut_lines;
 pub(crate) mod edge;

@@ -269,6 +269,8 @@ impl Painter<'_> {
             });
         }
         self.now(LayerKind::Arrows.name(), &|pen| {
+            clocks::draw(pen, layout, moment);
+            rows.meshes(pen);
             rows.joins(pen);
             rows.arrows(pen);
             rows.in_flight(pen);

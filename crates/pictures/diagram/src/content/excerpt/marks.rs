@@ -7,7 +7,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{EventKind, Trace};
 
-use super::Span;
+use super::{Mesh, Span};
 use crate::base::ink::Ink;
 use crate::base::view::View;
 use crate::content::background::broadcast;
@@ -25,6 +25,9 @@ pub(super) struct Chosen {
     /// The moments at which links are cut or heal.
     pub link_changes: Vec<Key>,
     pub waits: Vec<Wait>,
+    pub meshes: Vec<Mesh>,
+    /// The messages of all `meshes`.
+    meshed: Set<MsgId>,
 }
 
 /// Cuts a span at `borders`.
@@ -51,8 +54,9 @@ impl Chosen {
         let mut chosen = Chosen::default();
         let Some(last) = spans.last() else { return chosen };
         let episodes = story.episodes(last.end);
-        for section in spans.iter().flat_map(|&span| sections(span, borders(session, story, ink, span))) {
-            let Span { after, end } = section;
+        let of_span =
+            |&span: &Span| sections(span, borders(session, story, ink, span)).map(move |it| (span, it));
+        for (span, Span { after, end }) in spans.iter().flat_map(of_span) {
             let own = episodes.partition_point(|it| it.end() <= after)
                 ..episodes.partition_point(|it| it.end() <= end);
             let mut cast = Cast::kept(session, story, (&view.unfolded, ink), after, end);
@@ -68,6 +72,7 @@ impl Chosen {
                 chosen.waits.push(wait);
             }
             cast.add_extras(session, story, after, episodes[own.clone()].iter().map(|it| it.rank()).max());
+            chosen.add_meshes(session, view, &cast, span);
             chosen.add_section(session, &cast, &episodes[own], end);
         }
 
@@ -86,6 +91,22 @@ impl Chosen {
         let cause =
             |&id: &EventId| trace.sender(trace.received_at(id).next()?).filter(|&it| self.has(trace, it));
         std::iter::successors(Some(event), cause).zip(0..).last().unwrap_or((event, 0))
+    }
+
+    fn add_meshes(&mut self, session: &dyn Session, view: &View, cast: &Cast, span: Span) {
+        let trace = session.trace();
+        let mut senders = Set::new();
+        for &id in cast.meshed.iter() {
+            let is_new = |event| span.has(key_of(trace, event)) && senders.insert(event);
+            if !self.meshed.contains(&id)
+                && trace.sender(id).is_some_and(is_new)
+                && let Some(mesh) = Mesh::around(session, id, span)
+                && mesh.nodes.iter().all(|node| !view.hidden_nodes.contains(node))
+            {
+                self.meshed.extend(mesh.messages.iter().copied());
+                self.meshes.push(mesh);
+            }
+        }
     }
 
     fn add_section(&mut self, session: &dyn Session, cast: &Cast, episodes: &[Episode<'_>], end: Key) {
@@ -125,6 +146,7 @@ impl Chosen {
         let has_arrow = |id: &MsgId| {
             let nodes = [Some(id.node), trace.message(*id).map(|it| it.to)];
             trace.replaced_by(*id).is_none()
+                && !self.meshed.contains(id)
                 && !nodes.into_iter().flatten().any(|node| view.hidden_nodes.contains(&node))
                 && session.message(*id).is_some_and(|it| !view.hidden_kinds.contains(it.kind))
         };

@@ -2,6 +2,7 @@
 //! its words here, before anything has a position.
 
 mod marks;
+mod meshes;
 mod sentences;
 
 use lightcone_sim::ids::{EventId, MsgId};
@@ -14,6 +15,7 @@ use lightcone_sim::{NodeId, Session};
 
 use self::marks::Chosen;
 pub(crate) use self::marks::{borders, sections};
+pub(crate) use self::meshes::Mesh;
 use crate::base::ink::Ink;
 use crate::base::view::{Labels, View};
 use crate::content::borders::end_of_move;
@@ -57,6 +59,8 @@ pub(crate) enum Item {
     End(MsgId),
     /// A sentence that has no event, such as a stall's.
     Sentence(Sentence),
+    /// A phase in which all tell all.
+    Mesh(Mesh),
     /// The start or the end of a partition or a cut.
     Links,
 }
@@ -115,6 +119,10 @@ impl Excerpt {
         let chosen = Chosen::of(session, story, view, ink, spans);
         let mut items: Vec<(Key, Item)> = spans.iter().flat_map(|&it| sentences::moves(trace, it)).collect();
         items.extend(sentences::folds(session, story, spans));
+        for mesh in &chosen.meshes {
+            let at = mesh.moment(session, end, |at| chosen.events.contains_key(at));
+            items.extend(at.map(|at| (at, Item::Mesh(mesh.clone()))));
+        }
         items.extend(chosen.events.iter().map(|(&at, &id)| (at, Item::Event(id, Vec::new()))));
         items.extend(chosen.link_changes.iter().map(|&at| (at, Item::Links)));
 
@@ -122,6 +130,7 @@ impl Excerpt {
         excerpt.add_messages(session, view, &chosen, spans, end);
         sorted::sort_by_key(&mut excerpt.items, |(at, _)| *at);
         spans.iter().for_each(|&span| excerpt.add_sentences(session, story, span));
+        spans.iter().for_each(|&span| excerpt.add_repeats(session, &chosen, span));
         excerpt.add_notes(session, view, &chosen);
         Excerpt { waits: chosen.waits, ..excerpt }
     }

@@ -9,9 +9,10 @@ use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{Cause, EventKind, Trace};
 use lightcone_sim::{Action, NodeId, Session};
 
-use super::marks::Chosen;
+use super::marks::{Chosen, sections};
 use super::{Excerpt, Item, Note, Sentence, Span};
 use crate::base::view::View;
+use crate::content::borders::timeouts;
 use crate::content::cast::{key_of, sent};
 use crate::content::event_words;
 use crate::content::names::{name_of, name_of_cut};
@@ -72,6 +73,23 @@ impl Excerpt {
         for &episode in episodes.iter().filter(|it| it.end() > after) {
             let at = Some(key_of(trace, episode.event())).filter(|&at| at >= episode.first() && at > after);
             self.add_sentence(at.unwrap_or(episode.end()), of_episode(session, episode));
+        }
+    }
+
+    /// Counts the timeouts of each move that are not drawn, in one sentence for each server.
+    pub(super) fn add_repeats(&mut self, session: &dyn Session, chosen: &Chosen, span: Span) {
+        let trace = session.trace();
+        let moves = trace.move_columns().map(|moves| moves[0].just_before());
+        for part in sections(span, moves.filter(|&at| span.after < at && at < span.end).collect()) {
+            for node in trace.nodes().iter() {
+                let all: Vec<Key> = timeouts(trace, node, part.after, part.end).collect();
+                let drawn = all.iter().rposition(|at| chosen.events.contains_key(at));
+                let [_, .., last] = all[drawn.map_or(0, |index| index + 1)..] else { continue };
+                let count = all.len() - drawn.map_or(0, |index| index + 1);
+                let more = if drawn.is_some() { " more" } else { "" };
+                let detail = format!("{} times out {count}{more} times", name_of(session.scenario(), node));
+                self.add_sentence(last, Sentence { detail, ..Sentence::default() });
+            }
         }
     }
 

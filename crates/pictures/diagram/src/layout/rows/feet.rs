@@ -60,7 +60,7 @@ impl Feet {
         for (index, subject) in subjects.take(MAX_PICTURES) {
             match rows_of(subject, room).filter(|rows| used + rows <= MAX_ROWS && across.margin > 0.0) {
                 Some(rows) => shelves.push(Shelf { subject: index, top: roles + used as f64 * LINE.0, rows }),
-                None => break,
+                None => continue,
             }
             used += shelves[shelves.len() - 1].rows;
         }

@@ -5,7 +5,7 @@ use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::{self, Set};
-use lightcone_sim::story::Story;
+use lightcone_sim::story::{Episode, Story};
 
 use super::Rows;
 use crate::content::cast::{events_between, key_of};
@@ -37,8 +37,11 @@ pub(super) struct Folding {
 impl Folding {
     pub fn of(session: &dyn Session, story: &Story, rows: Rows, evidence: &Set<EventId>) -> Folding {
         let trace = session.trace();
-        let whole = Span { after: rows.after, end: rows.end };
         let outcomes = story.episodes(rows.end);
+        let evidence: Vec<Key> = evidence.iter().map(|&id| key_of(trace, id)).collect();
+        let is_old = |it: &&Episode<'_>| evidence.iter().all(|&at| it.end() < at);
+        let old = outcomes.iter().rev().skip(MAX_SECTIONS).find(is_old);
+        let whole = Span { after: old.map_or(rows.after, |it| it.end().max(rows.after)), end: rows.end };
         let moves = trace.moves_until(rows.end);
         let last = outcomes.last().map(|it| it.first()).max(moves.last().map(|it| it.start()));
         let mut borders = borders(session, story, rows.ink, whole);
@@ -47,13 +50,12 @@ impl Folding {
         // The slide before may have ended just short of a section's end, which is then no news.
         let moments = outcomes.iter().map(|it| it.end()).chain(moves.iter().map(|it| it.start()));
         let next = moments.filter(|&at| at > rows.told).min().unwrap_or(rows.end);
-        let before_news = borders.iter().copied().rfind(|&at| at < next).unwrap_or(rows.after);
+        let before_news = borders.iter().copied().rfind(|&at| at < next).unwrap_or(whole.after);
 
         let arrivals = events_between(trace, before_news, rows.end).iter();
         let is_told = |id: &_| session.message(*id).is_some_and(|it| !it.routine);
         let messages = arrivals.flat_map(|&id| trace.received_at(id)).filter(is_told);
         let causes: Vec<Key> = messages.filter_map(|id| Some(key_of(trace, trace.sender(id)?))).collect();
-        let evidence: Vec<Key> = evidence.iter().map(|&id| key_of(trace, id)).collect();
 
         // A move folds as a whole, unless a part of it has a claim.
         let starts: Vec<Key> = trace.move_columns().map(|moves| moves[0].just_before()).collect();

@@ -110,9 +110,8 @@ pub(super) fn beside(
 }
 
 impl<'a> Spot<'a> {
-    /// A level text in a picture whose time runs across.
-    pub fn level(area: Area, lines: &'a [String]) -> Spot<'a> {
-        Spot { area, lines, anchor: Anchor::Middle, is_down: false }
+    pub fn centred(area: Area, lines: &'a [String], is_down: bool) -> Spot<'a> {
+        Spot { area, lines, anchor: Anchor::Middle, is_down }
     }
 
     pub fn texts(&self) -> Vec<PlacedText> {

@@ -38,7 +38,7 @@ pub(super) fn spots(arrow: Line, bay: (f64, f64), side: Side, lines: &[String]) 
         let [one, other] = [x - half.0, x + half.0].map(row);
         let y =
             if side == Side::Above { one.min(other) - lift - half.1 } else { one.max(other) + lift + half.1 };
-        Spot::level(Area::upright(x, y, half.0, half.1), lines)
+        Spot::centred(Area::upright(x, y, half.0, half.1), lines, false)
     };
     places.filter(|&(_, x)| spare >= 0.0 && near < x + half.0 && x - half.0 < far).map(spot).collect()
 }
@@ -46,8 +46,8 @@ pub(super) fn spots(arrow: Line, bay: (f64, f64), side: Side, lines: &[String]) 
 /// The spots in `bay` next to a point at one of its edges: centred on it, after it and before it.
 pub(super) fn beside((x, y): (f64, f64), bay: (f64, f64), lines: &[String]) -> Vec<Spot<'_>> {
     let half = half(lines);
-    let x = if x < bay.0 { bay.0 + 0.1 + half.0 } else { bay.1 - 0.1 - half.0 };
+    let x = if x < bay.0 { bay.0 + 0.25 + half.0 } else { bay.1 - 0.25 - half.0 };
     let shifts = [0.0, half.1 - 0.4, half.1 + 0.3, -half.1 - 0.3];
-    let spot = |shift| Spot::level(Area::upright(x, y + shift, half.0, half.1), lines);
-    shifts.into_iter().filter(|_| 2.0 * half.0 + 0.1 <= bay.1 - bay.0).map(spot).collect()
+    let spot = |shift| Spot::centred(Area::upright(x, y + shift, half.0, half.1), lines, false);
+    shifts.into_iter().filter(|_| 2.0 * half.0 + 0.25 <= bay.1 - bay.0).map(spot).collect()
 }

@@ -19,6 +19,7 @@
 //! are then columns, and its margin lies above the lanes.
 
 mod across;
+mod bars;
 pub(crate) mod feet;
 mod folding;
 mod labels;
@@ -34,6 +35,8 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
+use lightcone_sim::skew::Skew;
+use lightcone_sim::sorted::Map;
 use lightcone_sim::story::Story;
 use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_sim::{Ns, Session, sorted};
@@ -46,16 +49,20 @@ use self::pieces::{Pieces, Way};
 use crate::base::ink::Ink;
 use crate::base::scene::Scene;
 use crate::base::view::{Frame, Space, TimeScale, View};
+use crate::content::cast::key_of;
 use crate::content::excerpt::{Excerpt, Span};
 use crate::content::focus::Marks;
 use crate::content::fold::{Folds, summary_of};
 use crate::content::stale::stales;
+use crate::content::waits::Wait;
 use crate::layout::bands::{bands, open_gates};
+use crate::layout::clock_ticks::{Tick, ticks};
 use crate::layout::event_layout::{Arrow, EventLayout};
 use crate::layout::gutter::gutter;
 use crate::layout::lane_spans::lane_spans;
 use crate::layout::scale::{Axis, Curve};
 use crate::layout::slots::place_quiet;
+use crate::layout::story::clocks::Clocks;
 use crate::layout::{Layout, sane};
 
 /// With more lanes, a gap between two is too narrow for a label.
@@ -64,8 +71,9 @@ const MAX_LANES: usize = 10;
 /// The factors by which a short run may spread to fill its picture.
 const SPREADS: [f64; 5] = [3.2, 2.4, 1.9, 1.5, 1.2];
 
-/// A slide folds old moves away until it can spread this far. Flatter arrows are hard to follow from the back of a room.
-const SLIDE_SPREAD: f64 = SPREADS[3];
+/// The spread of a picture that may grow. A deck folds old moves away until it can spread this far too, since flatter
+/// arrows are hard to follow from the back of a room.
+const AMPLE_SPREAD: f64 = SPREADS[3];
 
 /// The height of the lanes' names, in em.
 const HEADS: f64 = 1.9;
@@ -155,13 +163,14 @@ impl Layout {
         };
         let least =
             |counts: &[usize], spread| counts.get(counts.partition_point(|&it| !fits(it, spread))).copied();
-        let roomy = least(&spare, if rows.is_revealed { SLIDE_SPREAD } else { 1.0 });
+        let roomy = least(&spare, if rows.is_revealed { AMPLE_SPREAD } else { 1.0 });
         let count = roomy.or_else(|| least(&all[spare.len() - 1..], 1.0)).unwrap_or(all[all.len() - 1]);
         let plan = plan_of(count, Some(&known));
 
         let spreads = SPREADS.into_iter().filter(|_| rows.height == Height::Exactly);
         let spread = spreads.map(|spread| plan.pass(session, spread)).find(|it| it.length <= plan.room());
-        let pieces = spread.unwrap_or_else(|| plan.pass(session, 1.0));
+        let usual = if rows.height == Height::Any { AMPLE_SPREAD } else { 1.0 };
+        let pieces = spread.unwrap_or_else(|| plan.pass(session, usual));
         let fit = match roomy {
             _ if folding.lost(count) == Claim::Evidence => Fit::LacksEvidence,
             Some(_) => Fit::Roomy,
@@ -173,6 +182,13 @@ impl Layout {
     /// The part of its story that a layout in rows tells, after any folding. `None` for any other layout.
     pub fn told_rows(&self) -> Option<Rows> {
         self.rows.as_ref().map(|it| it.rows)
+    }
+
+    /// The event of the latest outcome of the move at `now`. `None` unless this is a layout in rows.
+    pub fn outcome_at(&self, now: Key) -> Option<EventId> {
+        let pieces = &self.rows.as_ref()?.pieces;
+        let start = pieces.rules.iter().map(|&(from, _)| from).rfind(|&from| from <= now);
+        pieces.outcomes.iter().rfind(|&&(from, _)| from <= now && Some(from) >= start).map(|&(_, id)| id)
     }
 
     /// `None` unless this is a layout in rows.
@@ -208,6 +224,7 @@ impl Plan {
         let folds =
             Rc::new(Folds { focus: Some(Marks { is_story: true, ..Marks::default() }), ..Folds::default() });
         let mut stage = Layout { ink: rows.ink, bands, folds, ..bare }.with_tail(known, session);
+        stage.tail.is_on_slide = rows.is_revealed;
         let feet = Feet::make_room(&mut stage, session, &across);
         Plan { rows, excerpt, across, stage, feet }
     }
@@ -240,11 +257,32 @@ impl Plan {
         self.add_arrows(trace, &folds, &pieces, &mut event_layout);
         event_layout.cut_into_chunks();
 
+        let clocks = Rc::new(Clocks { ticks: self.ticks(trace, &pieces), bars: Vec::new() });
         let Plan { rows, mut stage, feet, .. } = self;
+        stage.tail.clocks = clocks;
         open_gates(&mut stage.bands, &stage.lanes, &event_layout);
         let lane_spans = lane_spans(trace, &event_layout);
         let rows = Some(Rc::new(RowLayout { rows, pieces, feet, fit, draw: Layout::scene_of_rows }));
         Layout { rows, folds: Rc::new(folds), lane_spans, event_layout, ..stage }
+    }
+
+    /// The ticks along the wait for each deciding timer, if a clock runs too fast or too slowly then.
+    fn ticks(&self, trace: &Trace, pieces: &Pieces) -> Vec<Tick> {
+        let of_wait = |wait: &Wait| {
+            let span = key_of(trace, wait.set)..=key_of(trace, wait.end);
+            let within = pieces
+                .events
+                .iter()
+                .map(|(&id, &y)| (key_of(trace, id), y))
+                .filter(|(at, _)| span.contains(at));
+            let within: Map<Key, f64> =
+                within.filter(|_| Skew::all(trace, *span.end()).any(|it| it.drifts())).collect();
+            let marks: Vec<(Ns, f64)> = within.iter().map(|(at, &y)| (at.at, y)).collect();
+            ticks(trace, self.stage.lanes.shown(), &marks, self.stage.view.text_px)
+        };
+        let all: Map<_, Tick> =
+            self.excerpt.waits.iter().flat_map(of_wait).map(|it| ((it.node, it.at), it)).collect();
+        all.values().copied().collect()
     }
 
     /// Hides all that the excerpt lacks, and puts the rest in focus.

@@ -8,10 +8,9 @@ use lightcone_sim::{NodeId, Session};
 
 use super::across::Across;
 use super::is_restart;
-use super::pieces::{Bar, Pieces, Way};
+use super::pieces::{Pieces, Way};
 use super::row::{End, Form};
 use super::taken::Taken;
-use crate::content::cast::key_of;
 use crate::content::excerpt::{Excerpt, Item, Sentence};
 
 /// The least height of an arrow, and the least distance between two dots on a lane.
@@ -26,6 +25,8 @@ const STEP: f64 = 0.2;
 const TRIES: u32 = 45;
 /// Keeping other arrows away from a label is worth so many tries.
 const TRIES_APART: u32 = 13;
+/// The least height of a deciding timer's bar.
+const WAIT: f64 = 2.5;
 /// The room above and below a move's thin line.
 const AROUND_RULE: f64 = 0.25;
 /// The number of later items among which a row looks for the rest of its round.
@@ -111,6 +112,7 @@ impl<'a> Pass<'a> {
                 _ if placed.contains(&index) => continue,
                 Item::Move(title) => self.begin_move(*at, title),
                 Item::Fold(words) => self.end_fold(*at, words),
+                Item::Mesh(mesh) => self.add_mesh(*at, mesh),
                 Item::Links => self.change_links(*at),
                 Item::Sentence(_) => self.tell(*at, item.sentences(), self.row),
                 Item::Event(..) | Item::End(_) => {
@@ -305,7 +307,11 @@ impl<'a> Pass<'a> {
         let on_lane = self.lanes.get(&id.node).map_or(self.dot, |y| y + step);
         // A timer, a call or a fault comes visibly after what went before, unless they begin together.
         let is_later = message.is_none() && self.began.is_none_or(|before| before.at < end.at.at);
-        left.max(on_lane).max(if is_later { self.row + step } else { 0.0 })
+        let waited = self.excerpt.waits.iter().filter(|wait| wait.end == id);
+        let waited = waited
+            .filter_map(|wait| self.pieces.events.get(&wait.set))
+            .fold(0.0, |most, y| (y + WAIT).max(most));
+        left.max(on_lane).max(waited).max(if is_later { self.row + step } else { 0.0 })
     }
 
     /// The drawn messages that an event sends.
@@ -314,52 +320,5 @@ impl<'a> Pass<'a> {
         let [first, last] =
             [sends.clone().next(), sends.last()].map(|seq| MsgId::new(node, seq.unwrap_or(0)));
         self.excerpt.messages.range(first..=MsgId { copy: u32::MAX, ..last }).map(|(&id, _)| id)
-    }
-
-    /// Adds the bars of deciding timers, and of calls that overlap.
-    fn add_bars(&mut self) {
-        let trace = self.trace();
-        let row = |id: EventId| self.pieces.events.get(&id).copied();
-        let mut bars = Vec::new();
-        for wait in &self.excerpt.waits {
-            let (x, from) = (self.across.x(wait.set.node), key_of(trace, wait.end));
-            // If the timer was set in a folded part, the bar begins at that part's line.
-            let after_set = self.pieces.rows.iter().find(|(at, _)| *at >= key_of(trace, wait.set));
-            let top = row(wait.set).or(after_set.map(|&(_, y)| y)).unwrap_or(0.0);
-            bars.extend(row(wait.end).map(|bottom| Bar { class: "timer-bar", x, top, bottom, from }));
-        }
-
-        let calls = self.excerpt.events().filter_map(|id| {
-            let calls = &trace.lane(id.node)?.ops;
-            let call = calls.get(calls.binary_search_by_key(&id.index, |call| call.invoked).ok()?)?;
-            let bottom = row(EventId { index: call.returned?, ..id })?;
-            Some(Bar {
-                class: "op",
-                x: self.across.x(id.node),
-                top: row(id)?,
-                bottom,
-                from: key_of(trace, id),
-            })
-        });
-        let calls: Vec<Bar> = calls.filter(|call| call.top < call.bottom).collect();
-        let overlaps = |one: &&Bar| {
-            calls.iter().any(|other| other.x != one.x && other.top < one.bottom && one.top < other.bottom)
-        };
-        bars.extend(calls.iter().filter(overlaps).cloned());
-        self.pieces.bars = bars.into_iter().flat_map(|bar| self.interrupted(bar)).collect();
-    }
-
-    /// The parts of a bar between the sentences that lie across the lanes.
-    fn interrupted(&self, mut bar: Bar) -> Vec<Bar> {
-        let mut parts = Vec::new();
-        for (_, ground) in &self.pieces.grounds {
-            if bar.top < ground.y && ground.y < bar.bottom {
-                parts.push(Bar { bottom: ground.y - ground.half.1, ..bar });
-                bar.top = ground.y + ground.half.1;
-            }
-        }
-        parts.push(bar);
-        parts.retain(|part| part.bottom - part.top > DOT / 2.0);
-        parts
     }
 }

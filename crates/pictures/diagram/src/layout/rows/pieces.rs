@@ -17,6 +17,7 @@ pub(crate) struct Pieces {
     /// The events that have a sentence.
     pub outcomes: Vec<(Key, EventId)>,
     pub bars: Vec<Bar>,
+    pub meshes: Vec<MeshBand>,
     /// The blank ground behind sentences that lie across the lanes.
     pub grounds: Vec<(Key, Area)>,
     /// The thin line above each move.
@@ -92,5 +93,16 @@ pub(crate) struct Bar {
     pub x: f64,
     pub top: f64,
     pub bottom: f64,
+    pub from: Key,
+}
+
+/// The band of a phase in which all tell all.
+#[derive(Debug)]
+pub(crate) struct MeshBand {
+    pub area: Area,
+    /// The ground of its label, which hides the lanes.
+    pub label: Area,
+    /// One of its messages.
+    pub message: MsgId,
     pub from: Key,
 }

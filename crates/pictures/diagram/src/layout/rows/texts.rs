@@ -209,7 +209,7 @@ impl Pass<'_> {
             && coming.iter().all(|(_, other)| !other.overlaps(&area))
     }
 
-    fn write(&mut self, spot: &Spot<'_>, class: &'static str, owner: Owner, from: Key) {
+    pub(super) fn write(&mut self, spot: &Spot<'_>, class: &'static str, owner: Owner, from: Key) {
         self.taken.add(Kind::Text, spot.area.padded(AIR.0, AIR.1));
         self.pieces.texts.push(Text { lines: spot.texts(), class, owner, from });
     }

@@ -3,42 +3,24 @@
 //! Distances in a story are normally not durations. The exception is the wait for a *deciding timer*: one whose timeout
 //! leads to the column's outcome while a clock is wrong, or that ends a lease or a commit wait (`content/waits.rs`).
 //! That wait is drawn as a bar, and the marks within it are spaced in proportion to time.
-//!
-//! While any clock is wrong, lanes also get ticks at regular readings of their own node's clock. If B's clock runs
-//! twice as fast as A's, B's ticks are twice as dense.
 
+use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
-use lightcone_sim::skew::{Skew, reading};
 use lightcone_sim::trace::Trace;
-use lightcone_sim::{LocalNs, NodeId, Ns};
 
 use crate::base::place::{Place, at};
 use crate::content::cast::key_of;
 use crate::content::waits::Wait;
 use crate::layout::Layout;
+use crate::layout::clock_ticks::{Tick, ticks};
 use crate::layout::story::Fold;
 use crate::layout::story::board::{Board, Part};
-use crate::layout::ticks::nice_step;
-
-/// The minimum distance between a correct clock's ticks in a column's longest `Stretch`, which determines the interval
-/// between ticks. Ticks that would be closer than `MIN_GAP` are not drawn at all.
-const USUAL_GAP: f64 = 2.6;
-const MIN_GAP: f64 = 0.25;
 
 /// The clock ticks and timer bars of a whole board. Positions are in px.
 #[derive(Debug, Default)]
 pub(crate) struct Clocks {
     pub ticks: Vec<Tick>,
     pub bars: Vec<Bar>,
-}
-
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Tick {
-    pub node: NodeId,
-    pub x: f64,
-    pub at: Ns,
-    pub reading: LocalNs,
-    pub is_wrong: bool,
 }
 
 #[derive(Debug)]
@@ -86,54 +68,6 @@ impl Part {
             Bar { wait: wait.clone(), from, to, has_slid_off, scale }
         })
     }
-
-    /// The intervals between the column's consecutive marks at whose start some node's clock is wrong.
-    fn stretches(&self, trace: &Trace) -> Vec<Stretch> {
-        let placed = self.marks.iter().map(|mark| (mark.at.at, mark.x));
-        let points: Vec<(Ns, f64)> = [(self.after.at, self.from)].into_iter().chain(placed).collect();
-        let all = points.windows(2).map(|pair| Stretch { from: pair[0], to: pair[1] });
-        all.filter(|it| it.from.0 < it.to.0 && Skew::all(trace, Key::end_of(it.from.0)).next().is_some())
-            .collect()
-    }
-}
-
-/// The interval between two consecutive marks, each given as (time, position). Time passes linearly within it.
-#[derive(Clone, Copy)]
-struct Stretch {
-    from: (Ns, f64),
-    to: (Ns, f64),
-}
-
-impl Stretch {
-    fn length(&self) -> f64 {
-        self.to.1 - self.from.1
-    }
-
-    fn duration(&self) -> f64 {
-        self.to.0.since(self.from.0).0 as f64
-    }
-
-    /// One tick wherever `node`'s clock reads a multiple of `step`. Empty if the ticks would be too close to tell
-    /// apart.
-    fn ticks(self, trace: &Trace, node: NodeId, step: LocalNs, em: f64) -> Vec<Tick> {
-        let read = |at| reading(trace, node, Key::end_of(at)).unwrap_or_default();
-        let (first, last) = (read(self.from.0), read(self.to.0.since(Ns(1))));
-        let gone = last.saturating_sub(first) as f64;
-        if gone <= 0.0 || self.length() * step as f64 / gone < MIN_GAP {
-            return Vec::new();
-        }
-
-        let counts = first.saturating_sub(1).div_euclid(step) + 1..=last.div_euclid(step);
-        let all = counts.map(|count| {
-            let part = (count * step - first) as f64 / gone;
-            let at = self.from.0 + Ns((part * self.duration()) as u64);
-            let is_wrong = Skew::of(trace, node, Key::end_of(at)).is_some();
-            Tick { node, x: (self.from.1 + part * self.length()) * em, at, reading: count * step, is_wrong }
-        });
-        // The ticks are interpolated, but the node may have corrected its clock at an event that is not drawn. Drop
-        // each tick that disagrees with the clock's actual reading.
-        all.filter(|tick| read(tick.at).abs_diff(tick.reading) < step as u64 / 100).collect()
-    }
 }
 
 impl Layout {
@@ -153,24 +87,9 @@ impl Layout {
         for part in &board.parts {
             clocks.bars.extend(part.bars(trace, board, em));
 
-            let stretches = part.stretches(trace);
-            let Some(widest) = stretches.iter().max_by(|one, other| one.length().total_cmp(&other.length()))
-            else {
-                continue;
-            };
-            let step =
-                nice_step((USUAL_GAP * widest.duration() / widest.length()).clamp(1e6, 1e15)) as LocalNs;
-            if stretches.iter().map(Stretch::duration).sum::<f64>() < step as f64 {
-                continue;
-            }
-
-            // A client's calls are drawn where the ticks would go, so it gets ticks only if its own clock is ever
-            // wrong.
-            for &node in
-                self.lanes.shown().iter().filter(|&&it| !it.is_client() || Skew::onset(trace, it).is_some())
-            {
-                clocks.ticks.extend(stretches.iter().flat_map(|it| it.ticks(trace, node, step, em)));
-            }
+            let marks = part.marks.iter().map(|mark| (mark.at.at, mark.x));
+            let points: Vec<(Ns, f64)> = [(part.after.at, part.from)].into_iter().chain(marks).collect();
+            clocks.ticks.extend(ticks(trace, self.lanes.shown(), &points, em));
         }
         clocks
     }

@@ -64,7 +64,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, feet: &Feet, session: &dyn Se
     let mut signs = Signs::new((0.0, layout.gutter), em);
     let mut cells: Vec<_> =
         lanes(layout).map(|(node, _)| (node, layout.tail.cells(session, node, now).0)).collect();
-    for shelf in &feet.shelves {
+    for shelf in feet.shelves.iter().filter(|it| !layout.is_needless(session, now, it.subject)) {
         let name = layout.tail.survey.subjects[shelf.subject].name;
         let own = cells.iter_mut().filter_map(|(node, cells)| Some((*node, cells[shelf.subject].as_mut()?)));
         let mut own: Vec<(NodeId, &mut Cell)> = own.collect();

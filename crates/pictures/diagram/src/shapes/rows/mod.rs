@@ -6,10 +6,12 @@ use lightcone_sim::order::Key;
 use lightcone_sim::trace::FateKind;
 
 use crate::base::classes::Class;
+use crate::base::palette::hue_in;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Target;
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
+use crate::layout::geometry::Area;
 use crate::layout::rows::RowLayout;
 use crate::layout::rows::pieces::{Owner, Stroke, Way};
 use crate::layout::shaft::Shaft;
@@ -39,6 +41,10 @@ impl RowPainter<'_> {
 
     fn place(&self, (x, y): (f64, f64)) -> Place {
         at(y * self.em(), x * self.em())
+    }
+
+    fn corners(&self, area: &Area) -> [Place; 2] {
+        [-1.0, 1.0].map(|side| self.place((area.x + side * area.half.0, area.y + side * area.half.1)))
     }
 
     fn shows(&self, from: Key) -> bool {
@@ -74,14 +80,23 @@ impl RowPainter<'_> {
 
     /// Marks the event of the present move's latest outcome, which a slide's title tells.
     pub fn latest_outcome(&self, pen: &mut Pen) {
-        let pieces = &self.rows.pieces;
-        let start = pieces.rules.iter().rfind(|(from, _)| self.shows(*from)).map(|&(from, _)| from);
-        let latest = pieces.outcomes.iter().rfind(|(from, _)| self.shows(*from) && Some(*from) >= start);
-        if let Some(&(_, id)) = latest.filter(|_| self.rows.rows.is_revealed)
+        if let Some(id) = self.layout.outcome_at(self.moment.now).filter(|_| self.rows.rows.is_revealed)
             && self.moment.trace.violations().iter().all(|violation| violation.event != id)
             && let Some((x, y)) = self.layout.event_at(id)
         {
             pen.circle("last-ring", Class::LastRing, pen.flow.place(x, y), self.em() / 1.5);
+        }
+    }
+
+    pub fn meshes(&self, pen: &mut Pen) {
+        for (index, mesh) in self.rows.pieces.meshes.iter().enumerate().filter(|(_, it)| self.shows(it.from))
+        {
+            let [one, other] = self.corners(&mesh.label);
+            pen.rect(format!("mesh-ground-{index}"), "text-ground", one, other, 0.3 * self.em());
+            let [one, other] = self.corners(&mesh.area);
+            let epoch = self.moment.trace.status(mesh.message.node, mesh.from).and_then(|it| it.epoch);
+            pen.rect(format!("mesh-{index}"), "episode-mesh", one, other, 0.5 * self.em())
+                .hue(hue_in(self.moment.session, epoch));
         }
     }
 
@@ -184,8 +199,7 @@ impl RowPainter<'_> {
         let (pieces, em) = (&self.rows.pieces, self.em());
         for (index, (_, area)) in pieces.grounds.iter().enumerate().filter(|(_, (from, _))| self.shows(*from))
         {
-            let [one, other] = [-1.0, 1.0]
-                .map(|side| self.place((area.x + side * area.half.0, area.y + side * area.half.1)));
+            let [one, other] = self.corners(area);
             pen.rect(format!("ground-{index}"), "text-ground", one, other, 0.0);
         }
 

@@ -81,7 +81,7 @@ impl Layout {
 
     /// Whether to omit the picture `subject` from a slide: it is not the first picture, and is absent or an empty set
     /// on every node at `now`.
-    fn is_needless(&self, session: &dyn Session, now: Key, subject: usize) -> bool {
+    pub(crate) fn is_needless(&self, session: &dyn Session, now: Key, subject: usize) -> bool {
         let tail = &self.tail;
         let is_empty = |row: &Row| {
             let pictures =
