@@ -24,14 +24,15 @@ impl Screen {
     }
 
     /// Lays out the story of the moments after `after` and up to `end`. A picture of a fixed size folds moves away until the
-    /// rest fits. With `told`, it is for the slides that follow that moment, and reveal it.
+    /// rest fits. With `told`, it is for the slides that follow that moment, and reveal it. `known` saves time, and must be an
+    /// earlier result for the same run.
     pub fn lay_rows(
         &self,
         session: &dyn Session,
         story: &Story,
-        after: Key,
-        end: Key,
+        (after, end): (Key, Key),
         told: Option<Key>,
+        known: Option<&PictureLayout>,
     ) -> PictureLayout {
         let height = match self.picture.size.room() {
             None => Height::Any,
@@ -46,7 +47,7 @@ impl Screen {
             ink: self.ink,
             is_revealed: told.is_some(),
         };
-        self.lay_by(session, |picture| picture.lay_rows(session, story, rows, self.selected))
+        self.lay_by(session, |picture| picture.lay_rows(session, story, rows, self.selected, known))
     }
 }
 
@@ -57,6 +58,7 @@ impl Picture {
         story: &Story,
         rows: Rows,
         selected: Option<Selected>,
+        known: Option<&PictureLayout>,
     ) -> PictureLayout {
         let mut view = self.sized_view();
         view.unfolded.extend(selected.and_then(|selected| match selected {
@@ -70,7 +72,7 @@ impl Picture {
             space.across_px = self.size.width().unwrap_or(NATURAL_WIDTH_EM * view.text_px);
         }
 
-        let layout = Layout::rows(session, story, rows, &view, space);
+        let layout = Layout::rows(known.map(|it| &it.layout), session, story, rows, &view, space);
         let sheet = room.map(|(room, fills)| fit::sheet(&layout, (None, None), room, fills));
         PictureLayout {
             part: fit::part(&layout, (None, None)),

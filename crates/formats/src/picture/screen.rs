@@ -240,8 +240,11 @@ impl Screen {
         let failure = self.failure(session).inspect(|failure| failure.keep_in(&mut picture.view));
         let verdict = failure.filter(|it| Some(it.first_sign) <= self.asked_at).map(|it| it.sentence.clone());
         let is_slide = picture.size == Size::Slide && is_diagram;
-        let violation =
-            self.asked_at.filter(|_| is_slide).and_then(|now| sign::violation(session, &picture, now));
+        let is_told = self.runs_down(session) && self.story(session).is_some();
+        let violation = self
+            .asked_at
+            .filter(|_| is_slide && !is_told)
+            .and_then(|now| sign::violation(session, &picture, now));
         let signs = violation.into_iter().chain(self.sign(session));
         let warning = verdict.or_else(|| signs.reduce(|one, next| format!("{one} {next}")));
         let sign = |text_px, width| warning.as_ref().map(|text| Sign::new(text, text_px, width));

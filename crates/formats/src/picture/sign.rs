@@ -34,7 +34,7 @@ impl Sign {
 }
 
 /// The description of the first violation in the picture's span, up to `now`. A slide needs it, because its diagram
-/// shows only the invariant's name.
+/// shows only the invariant's name. A story in rows has it in the margin.
 pub(super) fn violation(session: &dyn Session, picture: &Picture, now: Key) -> Option<String> {
     let (from, to) = picture.view.focus.as_ref().map_or((picture.from, picture.to), |it| (it.from, it.to));
     let end = to.map_or(now, |to| now.min(Key::end_of(to)));

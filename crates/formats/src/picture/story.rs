@@ -61,8 +61,8 @@ impl Screen {
 
         if self.runs_down(session) {
             // Rows never squeeze, so many lanes on narrow paper would shrink the type.
-            let rows = self.lay_rows(session, story, telling.from, telling.now, None);
-            if rows.text_px() >= rows.layout.view().text_px - 0.01 {
+            let rows = self.lay_rows(session, story, (telling.from, telling.now), None, None);
+            if size == Size::Slide || rows.text_px() >= rows.layout.view().text_px - 0.01 {
                 return rows;
             }
         }

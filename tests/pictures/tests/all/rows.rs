@@ -17,7 +17,7 @@ pub fn screen(size: Size) -> Screen {
 pub fn lay(session: &dyn Session, size: Size) -> PictureLayout {
     let screen = screen(size);
     let story = screen.story(session).filter(|_| screen.has_rows(session)).expect("a story in rows");
-    screen.lay_rows(session, &story, Key::START, end(session), None)
+    screen.lay_rows(session, &story, (Key::START, end(session)), None, None)
 }
 
 fn picture(text: &str, size: Size) -> Scene {

@@ -95,7 +95,7 @@ fn faults_of_pictures(session: &dyn Session) -> Vec<String> {
         let mut screen = screen(size);
         screen.picture.view.flow = flow;
         let Some(story) = screen.story(session) else { continue };
-        let layout = screen.lay_rows(session, &story, Key::START, end(session), None);
+        let layout = screen.lay_rows(session, &story, (Key::START, end(session)), None, None);
 
         let mut found = faults_at(session, &layout, end(session));
         // On a phone, many lanes scroll sideways.
@@ -117,7 +117,7 @@ fn faults_of_deck(session: &dyn Session) -> Vec<String> {
 
     // Each slide also shows a part of a picture that goes on to the next one.
     for pair in moments.windows(2) {
-        let layout = screen.lay_rows(session, &story, Key::START, pair[1], Some(pair[0]));
+        let layout = screen.lay_rows(session, &story, (Key::START, pair[1]), Some(pair[0]), None);
         faults.extend(pair.iter().flat_map(|&now| faults_at(session, &layout, now)));
     }
     faults

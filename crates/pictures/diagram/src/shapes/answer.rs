@@ -99,7 +99,7 @@ impl Layout {
 
     fn answers_at_lanes(&self, session: &dyn Session, answer: &Answer) -> Vec<Shape> {
         let em = self.view.text_px;
-        let (left, top) = self.view.flow.xy(at(self.gutter, 0.0));
+        let (left, top) = self.view.flow.xy(at(self.gutter + self.tail.top, 0.0));
         let line = |text: &str, x: f64, y: f64| PlacedText {
             x: left + x,
             y: top + y,
@@ -174,7 +174,7 @@ impl Layout {
 
         let leading = LEADING * self.view.text_px;
         let mut top = 1.4 * leading;
-        cut_to(&mut rows, ((self.tail.size - top) / leading) as usize);
+        cut_to(&mut rows, ((self.tail.size - self.tail.top - top) / leading) as usize);
         for row in &mut rows {
             row.middle = top + row.shown as f64 * leading / 2.0;
             top += row.shown as f64 * leading;

@@ -54,9 +54,9 @@ impl Chosen {
         let mut chosen = Chosen::default();
         let Some(last) = spans.last() else { return chosen };
         let episodes = story.episodes(last.end);
-        let of_span =
-            |&span: &Span| sections(span, borders(session, story, ink, span)).map(move |it| (span, it));
-        for (span, Span { after, end }) in spans.iter().flat_map(of_span) {
+        for Span { after, end } in
+            spans.iter().flat_map(|&span| sections(span, borders(session, story, ink, span)))
+        {
             let own = episodes.partition_point(|it| it.end() <= after)
                 ..episodes.partition_point(|it| it.end() <= end);
             let mut cast = Cast::kept(session, story, (&view.unfolded, ink), after, end);
@@ -72,7 +72,7 @@ impl Chosen {
                 chosen.waits.push(wait);
             }
             cast.add_extras(session, story, after, episodes[own.clone()].iter().map(|it| it.rank()).max());
-            chosen.add_meshes(session, view, &cast, span);
+            chosen.add_meshes(session, view, &cast);
             chosen.add_section(session, &cast, &episodes[own], end);
         }
 
@@ -93,14 +93,13 @@ impl Chosen {
         std::iter::successors(Some(event), cause).zip(0..).last().unwrap_or((event, 0))
     }
 
-    fn add_meshes(&mut self, session: &dyn Session, view: &View, cast: &Cast, span: Span) {
+    fn add_meshes(&mut self, session: &dyn Session, view: &View, cast: &Cast) {
         let trace = session.trace();
         let mut senders = Set::new();
         for &id in cast.meshed.iter() {
-            let is_new = |event| span.has(key_of(trace, event)) && senders.insert(event);
             if !self.meshed.contains(&id)
-                && trace.sender(id).is_some_and(is_new)
-                && let Some(mesh) = Mesh::around(session, id, span)
+                && trace.sender(id).is_some_and(|event| senders.insert(event))
+                && let Some(mesh) = Mesh::around(session, id)
                 && mesh.nodes.iter().all(|node| !view.hidden_nodes.contains(node))
             {
                 self.meshed.extend(mesh.messages.iter().copied());

@@ -3,11 +3,11 @@
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::trace::FateKind;
+use lightcone_sim::trace::{FateKind, Trace};
 use lightcone_sim::{NodeId, Session};
 
 use super::Span;
-use crate::content::cast::{MESSAGES, events_between, handler, key_of, sent};
+use crate::content::cast::{MESSAGES, NEVER, events_between, handler, key_of, sent};
 use crate::content::focus::phases;
 use crate::content::names::name_of;
 
@@ -26,11 +26,11 @@ pub(crate) struct Mesh {
 
 impl Mesh {
     /// The phase of `known`. `None` unless each sender reaches all other nodes that are up: a band would hide the loss.
-    pub(super) fn around(session: &dyn Session, known: MsgId, span: Span) -> Option<Mesh> {
+    pub(super) fn around(session: &dyn Session, known: MsgId) -> Option<Mesh> {
         let trace = session.trace();
         let at = key_of(trace, trace.sender(known)?);
-        let before = events_between(trace, span.after, at).iter().rev().take(NEAR_EVENTS);
-        let near = before.chain(events_between(trace, at, span.end).iter().take(NEAR_EVENTS));
+        let before = events_between(trace, Key::START, at).iter().rev().take(NEAR_EVENTS);
+        let near = before.chain(events_between(trace, at, NEVER).iter().take(NEAR_EVENTS));
         let broadcasts =
             near.filter(|&&id| trace.sends(id).len() > 1).flat_map(|&id| sent(trace, id).take(MESSAGES));
         let phase = phases(session, broadcasts).into_iter().find(|it| it.messages.contains(&known))?;
@@ -54,15 +54,15 @@ impl Mesh {
         (phase.is_mesh() && is_plain && is_whole).then_some(Mesh { messages: phase.messages, nodes, words })
     }
 
-    /// The moment of the band: the first arrival that `is_drawn`, or else the first of all.
+    /// The moment of the band: the first arrival that `is_drawn`, or else the first of all. `None` if none lies in `spans`.
     pub(super) fn moment(
         &self,
-        session: &dyn Session,
-        end: Key,
+        trace: &Trace,
+        spans: &[Span],
         is_drawn: impl Fn(&Key) -> bool,
     ) -> Option<Key> {
-        let trace = session.trace();
-        let arrivals = self.messages.iter().filter_map(|&id| Some(key_of(trace, handler(trace, id, end)?)));
+        let arrivals = self.messages.iter().filter_map(|&id| Some(key_of(trace, handler(trace, id, NEVER)?)));
+        let arrivals = arrivals.filter(|&at| spans.iter().any(|span| span.has(at)));
         arrivals.clone().filter(is_drawn).min().or(arrivals.min())
     }
 }

@@ -118,9 +118,12 @@ impl Excerpt {
         let end = spans.last().map_or(Key::START, |last| last.end);
         let chosen = Chosen::of(session, story, view, ink, spans);
         let mut items: Vec<(Key, Item)> = spans.iter().flat_map(|&it| sentences::moves(trace, it)).collect();
+        items.extend(
+            sentences::vector_legend(session, view).zip(spans.first()).map(|(it, span)| (span.after, it)),
+        );
         items.extend(sentences::folds(session, story, spans));
         for mesh in &chosen.meshes {
-            let at = mesh.moment(session, end, |at| chosen.events.contains_key(at));
+            let at = mesh.moment(trace, spans, |at| chosen.events.contains_key(at));
             items.extend(at.map(|at| (at, Item::Mesh(mesh.clone()))));
         }
         items.extend(chosen.events.iter().map(|(&at, &id)| (at, Item::Event(id, Vec::new()))));

@@ -11,7 +11,7 @@ use lightcone_sim::{Action, NodeId, Session};
 
 use super::marks::{Chosen, sections};
 use super::{Excerpt, Item, Note, Sentence, Span};
-use crate::base::view::View;
+use crate::base::view::{Stamps, View};
 use crate::content::borders::timeouts;
 use crate::content::cast::{key_of, sent};
 use crate::content::event_words;
@@ -32,6 +32,13 @@ pub(super) fn moves(trace: &Trace, Span { after, end }: Span) -> impl Iterator<I
         let at = moves[0].start().max(after);
         (at <= end && !titles.is_empty()).then(|| (at, Item::Move(titles.join(". "))))
     })
+}
+
+/// The line that says which entry of a vector clock is whose.
+pub(super) fn vector_legend(session: &dyn Session, view: &View) -> Option<Item> {
+    let names = session.trace().nodes().iter().map(|node| name_of(session.scenario(), node));
+    let detail = format!("vector clocks: [{}]", Vec::from_iter(names).join(" "));
+    (view.stamps == Stamps::Vector).then(|| Item::Sentence(Sentence { detail, ..Sentence::default() }))
 }
 
 /// A line for each folded part: its last outcome, or else its last move.

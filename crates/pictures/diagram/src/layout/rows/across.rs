@@ -25,7 +25,7 @@ const OUTSIDE: f64 = 0.5;
 const AMPLE_GAP: f64 = 9.0;
 const MAX_GAP: f64 = 16.0;
 /// The least, the usual and the greatest gap between horizontal lanes.
-const GAP_ACROSS: (f64, f64, f64) = (2.4, 4.6, 8.0);
+const GAP_ACROSS: (f64, f64, f64) = (1.95, 4.6, 8.0);
 /// The width of a gap with a wall in it, in ordinary gaps.
 const WALLED: f64 = 1.7;
 /// What a wall takes from the two bays beside it.
@@ -174,7 +174,8 @@ impl Across {
 
     /// The stretches between lanes and walls in which a text can stand, from left to right.
     pub fn bays(&self, now: Key) -> Vec<(f64, f64)> {
-        let lanes = self.lanes.iter().map(|&(_, x)| (x - BESIDE_LANE, x + BESIDE_LANE));
+        let beside = BESIDE_LANE.min(self.gap / 6.0);
+        let lanes = self.lanes.iter().map(|&(_, x)| (x - beside, x + beside));
         let mut posts: Vec<(f64, f64)> =
             lanes.chain(self.walls_at(now).map(|it| (it.left - 0.1, it.right + 0.1))).collect();
         posts.extend([(0.0, self.margin + 0.1), (self.width - 0.2, self.width)]);

@@ -7,11 +7,11 @@ use lightcone_sim::{NodeId, Session};
 
 use super::across::Across;
 use crate::base::text::{BOLD, LEADING, wrap};
-use crate::content::state::cells::{Cell, Order};
+use crate::content::state::cells::{Cell, Order, Piece, Sign};
 use crate::content::state::survey::Subject;
 use crate::content::status::{clock_words, tells_clocks};
 use crate::layout::Layout;
-use crate::layout::tail::cells::{LINE, height_of, wide};
+use crate::layout::tail::cells::{LINE, box_width, height_of, wide};
 
 /// The most pictures of state below a lane, and the most rows that they take together.
 const MAX_PICTURES: usize = 3;
@@ -21,7 +21,7 @@ const MAX_ROWS_EACH: usize = 3;
 /// The gap between the feet of two lanes.
 const APART: f64 = 0.5;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Feet {
     /// The width of a lane's foot.
     pub room: f64,
@@ -32,7 +32,7 @@ pub(crate) struct Feet {
 }
 
 /// The rows of one picture of state, below all lanes.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Shelf {
     /// An index into the survey's subjects.
     pub subject: usize,
@@ -79,8 +79,13 @@ fn rows_of(subject: &Subject, room: f64) -> Option<usize> {
         Order::Log(..) => (cell.log_length() as usize).min(MAX_ROWS_EACH),
         _ => ((height_of(cell, room) / LINE.0 - 0.01).ceil() as usize).min(MAX_ROWS_EACH),
     };
+    // A value can do without its version.
+    let least = |piece: &Piece| match &piece.sign {
+        Sign::Chip(item) => wide(piece).min(box_width(item) + 1.3),
+        _ => wide(piece),
+    };
     let fits = |cell: &Cell| {
-        matches!(cell.order, Order::Figure(_)) || cell.pieces.iter().all(|piece| wide(piece) <= room)
+        matches!(cell.order, Order::Figure(_)) || cell.pieces.iter().all(|piece| least(piece) <= room)
     };
     subject.within.iter().all(fits).then(|| subject.within.iter().map(rows).fold(1, usize::max))
 }

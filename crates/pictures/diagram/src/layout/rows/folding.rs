@@ -1,6 +1,8 @@
 //! Decides in which order a picture gives up the sections of its story, if it cannot hold them all. A section is a move,
 //! or an episode of a move that matters.
 
+use std::iter::successors;
+
 use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -13,6 +15,8 @@ use crate::content::excerpt::{Span, borders, sections};
 
 /// A picture has at most so many sections.
 const MAX_SECTIONS: usize = 60;
+/// The number of messages by which the causes of the evidence are traced back.
+const MAX_CHAIN: usize = 8;
 
 /// The reason to keep a section, from the weakest to the strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,7 +24,7 @@ pub(super) enum Claim {
     None,
     /// It comes just before the news.
     Context,
-    /// It has sent a message that arrives in the news.
+    /// It has sent a message that arrives in the news, or that leads to the evidence.
     Cause,
     News,
     /// It has one of the events that the picture must show.
@@ -38,6 +42,9 @@ impl Folding {
     pub fn of(session: &dyn Session, story: &Story, rows: Rows, evidence: &Set<EventId>) -> Folding {
         let trace = session.trace();
         let outcomes = story.episodes(rows.end);
+        let sender = |&id: &EventId| trace.sender(trace.received_at(id).next()?);
+        let chains = evidence.iter().flat_map(|&id| successors(Some(id), sender).take(MAX_CHAIN));
+        let mut causes: Vec<Key> = chains.map(|id| key_of(trace, id)).collect();
         let evidence: Vec<Key> = evidence.iter().map(|&id| key_of(trace, id)).collect();
         let is_old = |it: &&Episode<'_>| evidence.iter().all(|&at| it.end() < at);
         let old = outcomes.iter().rev().skip(MAX_SECTIONS).find(is_old);
@@ -55,7 +62,7 @@ impl Folding {
         let arrivals = events_between(trace, before_news, rows.end).iter();
         let is_told = |id: &_| session.message(*id).is_some_and(|it| !it.routine);
         let messages = arrivals.flat_map(|&id| trace.received_at(id)).filter(is_told);
-        let causes: Vec<Key> = messages.filter_map(|id| Some(key_of(trace, trace.sender(id)?))).collect();
+        causes.extend(messages.filter_map(|id| Some(key_of(trace, trace.sender(id)?))));
 
         // A move folds as a whole, unless a part of it has a claim.
         let starts: Vec<Key> = trace.move_columns().map(|moves| moves[0].just_before()).collect();
@@ -80,6 +87,18 @@ impl Folding {
         };
         let mut sections: Vec<_> =
             all.iter().enumerate().map(|(index, &it)| (claim(index, it), it)).collect();
+
+        // A hole within a move would tear its arrows.
+        for of_move in
+            sections.chunk_by_mut(|one, next| !starts.is_empty() && move_of(one.1.end) == move_of(next.1.end))
+        {
+            let is_cause = |&(claim, _): &(Claim, Span)| claim >= Claim::Cause;
+            if let (Some(first), Some(last)) =
+                (of_move.iter().position(is_cause), of_move.iter().rposition(is_cause))
+            {
+                of_move[first..last].iter_mut().for_each(|(claim, _)| *claim = Claim::Cause.max(*claim));
+            }
+        }
         sorted::sort_by_key(&mut sections, |&(claim, _)| claim);
         Folding { sections }
     }

@@ -75,6 +75,9 @@ const SPREADS: [f64; 5] = [3.2, 2.4, 1.9, 1.5, 1.2];
 /// arrows are hard to follow from the back of a room.
 const AMPLE_SPREAD: f64 = SPREADS[3];
 
+/// A fold can make a picture longer, by its line and its stubs. So a tight one tries so many smaller folds after a miss.
+const RETRIES: usize = 3;
+
 /// The height of the lanes' names, in em.
 const HEADS: f64 = 1.9;
 
@@ -143,8 +146,16 @@ struct Plan {
 
 impl Layout {
     /// Lays out `story`, which must come from the trace of `session`. Ignores the zoom, and the view's scale and focus.
+    /// `known` saves time, and must be a layout in rows of the same run.
     /// The result exceeds the viewport only if its last episode, or its lanes' longest words, do.
-    pub fn rows(session: &dyn Session, story: &Story, rows: Rows, view: &View, space: Space) -> Layout {
+    pub fn rows(
+        known: Option<&Layout>,
+        session: &dyn Session,
+        story: &Story,
+        rows: Rows,
+        view: &View,
+        space: Space,
+    ) -> Layout {
         let trace = session.trace();
         let (view, space) = sane(view, space, trace.reached());
         let mut view =
@@ -156,16 +167,20 @@ impl Layout {
         let [spare, all] = [Claim::Context, Claim::Last].map(|claim| folding.counts(claim));
         let plan_of =
             |count, known| Plan::new(session, story, rows, &folding.spans(count), (&view, space), known);
-        let known = plan_of(all[all.len() - 1], None).stage;
+        let known = known.and_then(|it| Some((it, &it.rows.as_ref()?.feet)));
+        let shortest = plan_of(all[all.len() - 1], known);
+        let known = Some((&shortest.stage, &shortest.feet));
         let fits = |count: usize, spread: f64| {
-            let plan = plan_of(count, Some(&known));
-            rows.height == Height::Any || plan.pass(session, spread).length <= plan.room()
+            rows.height == Height::Any || {
+                let plan = plan_of(count, known);
+                plan.pass(session, spread).length <= plan.room()
+            }
         };
-        let least =
-            |counts: &[usize], spread| counts.get(counts.partition_point(|&it| !fits(it, spread))).copied();
-        let roomy = least(&spare, if rows.is_revealed { AMPLE_SPREAD } else { 1.0 });
-        let count = roomy.or_else(|| least(&all[spare.len() - 1..], 1.0)).unwrap_or(all[all.len() - 1]);
-        let plan = plan_of(count, Some(&known));
+        let roomy =
+            least_fitting(&spare, 0, &|count| fits(count, if rows.is_revealed { AMPLE_SPREAD } else { 1.0 }));
+        let tight = || least_fitting(&all[spare.len() - 1..], RETRIES, &|count| fits(count, 1.0));
+        let count = roomy.or_else(tight).unwrap_or(all[all.len() - 1]);
+        let plan = plan_of(count, known);
 
         let spreads = SPREADS.into_iter().filter(|_| rows.height == Height::Exactly);
         let spread = spreads.map(|spread| plan.pass(session, spread)).find(|it| it.length <= plan.room());
@@ -197,15 +212,31 @@ impl Layout {
     }
 }
 
+/// The least count that fits. Searches from the greatest, whose picture is the quickest to lay out, and gives up after more
+/// than `retries` misses in a row.
+fn least_fitting(counts: &[usize], retries: usize, fits: &dyn Fn(usize) -> bool) -> Option<usize> {
+    let (mut least, mut misses) = (None, 0);
+    for &count in counts.iter().rev() {
+        if fits(count) {
+            (least, misses) = (Some(count), 0);
+        } else if misses == retries {
+            break;
+        } else {
+            misses += 1;
+        }
+    }
+    least
+}
+
 impl Plan {
-    /// `known` is the stage of another plan for the same run and view.
+    /// `known` is the stage of another plan for the same run, with its feet.
     fn new(
         session: &dyn Session,
         story: &Story,
         rows: Rows,
         spans: &[Span],
         (view, space): (&View, Space),
-        known: Option<&Layout>,
+        known: Option<(&Layout, &Feet)>,
     ) -> Plan {
         let (trace, em) = (session.trace(), view.text_px);
         let rows = Rows { after: spans[0].after, ..rows };
@@ -217,15 +248,24 @@ impl Plan {
         bands.iter_mut().for_each(|band| band.is_early = true);
         across.add_walls(session.scenario(), &bands, em);
 
-        let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
+        let stales = known.map_or_else(|| Rc::new(stales(session)), |(known, _)| known.stales.clone());
         let heads = if across.is_down { HEADS * em } else { gutter(session, &lanes, view) };
         let (placed, no_events) = ((lanes, heads.ceil()), EventLayout::bare(trace, 0.0));
         let bare = Layout::bare(session, (view.clone(), space), placed, stales, no_events);
         let folds =
             Rc::new(Folds { focus: Some(Marks { is_story: true, ..Marks::default() }), ..Folds::default() });
-        let mut stage = Layout { ink: rows.ink, bands, folds, ..bare }.with_tail(known, session);
+        let mut stage = Layout { ink: rows.ink, bands, folds, ..bare };
+        let is_alike = |(it, _): &(&Layout, _)| {
+            it.lanes == stage.lanes && it.space == space && it.view.state == view.state
+        };
+        let feet = if let Some((known, feet)) = known.filter(is_alike) {
+            stage.tail = known.tail.clone();
+            feet.clone()
+        } else {
+            stage = stage.with_tail(known.map(|(known, _)| known), session);
+            Feet::make_room(&mut stage, session, &across)
+        };
         stage.tail.is_on_slide = rows.is_revealed;
-        let feet = Feet::make_room(&mut stage, session, &across);
         Plan { rows, excerpt, across, stage, feet }
     }
 

@@ -104,7 +104,12 @@ impl Pass<'_> {
                 Side::AtStart => (start + 0.1, bay.1),
                 _ => bay,
             });
-            let forms: Vec<_> = bays.map(|bay| (bay, self.forms(words, bay))).collect();
+            let mut forms: Vec<_> = bays.map(|bay| (bay, self.forms(words, bay))).collect();
+            // Breaking a word is the last resort.
+            let is_whole = |(_, forms): &(_, Vec<Vec<String>>)| forms[0].join(" ").len() <= words.len();
+            if forms.iter().any(is_whole) && form < Form::Tight {
+                forms.retain(is_whole);
+            }
             let find = if self.across.is_down { labels::spots } else { level::spots };
             let mut spots = forms
                 .iter()
@@ -167,7 +172,10 @@ impl Pass<'_> {
         let bays = edges.into_iter().filter_map(|(x, sign)| Some((x, self.bay_beside(x, sign, at)?)));
         let mut forms: Vec<_> =
             bays.map(|(x, bay)| (x, bay, self.forms(&wall.words, bay).swap_remove(0))).collect();
-        forms.retain(|(.., lines)| lines.join(" ") == wall.words && self.in_flight.is_empty());
+        forms.retain(|(.., lines)| {
+            lines.join(" ") == wall.words && lines.len() <= 2 && self.in_flight.is_empty()
+        });
+        sorted::sort_by_key(&mut forms, |(.., lines)| lines.len());
         let y = self.row + 0.3;
         let spots: Vec<_> =
             forms.iter().flat_map(|(x, bay, lines)| self.beside((*x, y), *bay, lines)).collect();
