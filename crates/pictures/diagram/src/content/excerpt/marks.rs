@@ -11,12 +11,14 @@ use super::{Mesh, Span};
 use crate::base::ink::Ink;
 use crate::base::view::View;
 use crate::content::background::broadcast;
-use crate::content::borders::after_outcome;
-use crate::content::cast::{Cast, MESSAGES, Reason, Thread, handler, key_of, sent};
+use crate::content::borders::{after_outcome, end_of_move};
+use crate::content::cast::{Cast, MESSAGES, NEVER, Reason, Thread, handler, key_of, sent};
 use crate::content::waits::{Wait, waits};
 
 /// Episodes can overlap in time, so a section looks for its marks in so many episodes before and after its own.
 const NEIGHBOURS: usize = 2;
+/// The most messages that are drawn in flight at the end of an excerpt.
+const MAX_UNFINISHED: usize = 5;
 
 #[derive(Default)]
 pub(super) struct Chosen {
@@ -79,6 +81,8 @@ impl Chosen {
         let ends = chosen.waits.iter().flat_map(|wait| [wait.set, wait.end]);
         chosen.events.extend(ends.map(|id| (key_of(trace, id), id)).collect::<Vec<_>>());
         chosen.complete(session, view, spans, last.end);
+        chosen.add_folded_senders(trace, spans);
+        chosen.thin_unfinished(trace, last.end);
         chosen
     }
 
@@ -167,6 +171,29 @@ impl Chosen {
                     messages.extend(trace.received_at(event));
                 }
             }
+        }
+    }
+
+    /// Adds the sender of each message that crosses the edge of a fold, unless it is late. Its arrow is then whole.
+    fn add_folded_senders(&mut self, trace: &Trace, spans: &[Span]) {
+        for &id in self.messages.iter() {
+            let Some((sender, handler)) = trace.sender(id).zip(handler(trace, id, NEVER)) else { continue };
+            let [sent, handled] = [sender, handler].map(|event| key_of(trace, event));
+            let next = spans.iter().find(|span| sent <= span.end);
+            if next.is_some_and(|span| span.has(handled)) && handled <= end_of_move(trace, sent) {
+                self.events.insert(sent, sender);
+            }
+        }
+    }
+
+    /// Leaves out the messages that are still in flight at the end, if they are many. They would bury the last outcome.
+    fn thin_unfinished(&mut self, trace: &Trace, end: Key) {
+        let is_unfinished = |&id: &MsgId| {
+            let is_free = trace.message(id).is_some_and(|it| !it.is_held() && (!it.by_hand || id.is_copy()));
+            is_free && handler(trace, id, NEVER).is_some_and(|event| key_of(trace, event) > end)
+        };
+        if self.messages.iter().filter(|id| is_unfinished(id)).count() > MAX_UNFINISHED {
+            self.messages = self.messages.iter().copied().filter(|id| !is_unfinished(id)).collect();
         }
     }
 }

@@ -7,6 +7,7 @@ use lightcone_sim::trace::{FateKind, Trace};
 use lightcone_sim::{NodeId, Session};
 
 use super::Span;
+use crate::content::borders::end_of_move;
 use crate::content::cast::{MESSAGES, NEVER, events_between, handler, key_of, sent};
 use crate::content::focus::phases;
 use crate::content::names::name_of;
@@ -42,6 +43,12 @@ impl Mesh {
             !it.by_hand
                 && matches!(it.fate.kind, FateKind::Delivered | FateKind::ToCrashed | FateKind::InFlight)
         });
+        // Nodes that begin by their own timers, or in different moves, are no phase.
+        let mut causes = phase.messages.iter().filter_map(|&id| trace.sender(id));
+        let is_one_wave = causes.all(|event| {
+            trace.received_at(event).next().is_some()
+                && end_of_move(trace, key_of(trace, event)) == end_of_move(trace, at)
+        });
         let is_whole = records.len() >= senders.len() * (nodes.len() - 1);
 
         let names = Vec::from_iter(senders.iter().map(|&node| name_of(session.scenario(), node)));
@@ -51,7 +58,11 @@ impl Mesh {
             count => format!("{count} nodes"),
         };
         let words = format!("{}: from {who} to all", phase.label);
-        (phase.is_mesh() && is_plain && is_whole).then_some(Mesh { messages: phase.messages, nodes, words })
+        (phase.is_mesh() && is_plain && is_one_wave && is_whole).then_some(Mesh {
+            messages: phase.messages,
+            nodes,
+            words,
+        })
     }
 
     /// The moment of the band: the first arrival that `is_drawn`, or else the first of all. `None` if none lies in `spans`.

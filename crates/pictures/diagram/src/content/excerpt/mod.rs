@@ -126,7 +126,9 @@ impl Excerpt {
             let at = mesh.moment(trace, spans, |at| chosen.events.contains_key(at));
             items.extend(at.map(|at| (at, Item::Mesh(mesh.clone()))));
         }
-        items.extend(chosen.events.iter().map(|(&at, &id)| (at, Item::Event(id, Vec::new()))));
+        items.extend(
+            chosen.events.iter().map(|(&at, &id)| (first_shown(spans, at), Item::Event(id, Vec::new()))),
+        );
         items.extend(chosen.link_changes.iter().map(|&at| (at, Item::Links)));
 
         let mut excerpt = Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() };
@@ -155,7 +157,7 @@ impl Excerpt {
             let Some(record) = trace.message(id) else { continue };
             let sender = trace.sender(id).filter(|&event| chosen.has(trace, event));
             let handler = handler(trace, id, end);
-            let sent = sender.map_or(Key::START, |event| key_of(trace, event));
+            let sent = sender.map_or(Key::START, |event| first_shown(spans, key_of(trace, event)));
             // A message that is only on its way when the next move begins is drawn whole.
             let is_held_back = record.by_hand && record.fate.kind != FateKind::ToCrashed || record.is_held();
             let last = if is_held_back { end_of_move(trace, sent).min(end) } else { end };
@@ -171,7 +173,7 @@ impl Excerpt {
             let arrives = handler.is_some_and(|event| chosen.has(trace, event));
             let is_late = sender.is_none()
                 || over > last
-                || !spans.iter().any(|span| span.has(sent) && over <= span.end)
+                || !spans.iter().any(|span| span.after <= sent && sent <= span.end && over <= span.end)
                 || handler.is_some() && !arrives
                 || marks_until(over) > marks_until(sent) + MAX_MARKS_IN_FLIGHT;
 
@@ -203,6 +205,11 @@ impl Excerpt {
     pub fn events(&self) -> impl Iterator<Item = EventId> {
         self.items.iter().filter_map(|(_, item)| if let Item::Event(id, _) = item { Some(*id) } else { None })
     }
+}
+
+/// A moment itself, or the end of the fold in which it lies.
+fn first_shown(spans: &[Span], at: Key) -> Key {
+    spans.iter().find(|span| at <= span.end).map_or(at, |span| span.after.max(at))
 }
 
 fn words_of(session: &dyn Session, view: &View, id: MsgId) -> String {

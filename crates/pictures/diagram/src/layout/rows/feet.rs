@@ -90,12 +90,19 @@ fn rows_of(subject: &Subject, room: f64) -> Option<usize> {
     subject.within.iter().all(fits).then(|| subject.within.iter().map(rows).fold(1, usize::max))
 }
 
+/// Breaks a role such as "follower, term 3" at its comma, if it does not fit one line.
+pub(crate) fn wrap_role(words: &str, room: f64) -> Vec<String> {
+    let whole = wrap(words, BOLD, room);
+    let parts: Vec<String> = words.split(", ").flat_map(|part| wrap(part, BOLD, room)).collect();
+    if parts.len() <= whole.len() { parts } else { whole }
+}
+
 /// The lines that a node's longest role takes, and one more if it ever has a fault or a wrong clock.
 fn role_lines(stage: &Layout, session: &dyn Session, node: NodeId, room: f64) -> usize {
     let trace = session.trace();
     let statuses =
         trace.lane(node).into_iter().flat_map(|lane| &lane.statuses).filter_map(|&(_, status)| status);
-    let lines = statuses.map(|status| wrap(&session.role_words(status), BOLD, room).len()).max().unwrap_or(1);
+    let lines = statuses.map(|status| wrap_role(&session.role_words(status), room).len()).max().unwrap_or(1);
     let is_stale = stage.stales.iter().any(|stale| Some(stale.lane) == trace.nodes().index(node));
     let end = Key::end_of(trace.reached());
     let has_clock = tells_clocks(trace, &stage.view)

@@ -288,9 +288,13 @@ impl Plan {
         event_layout.axis = self.axis(&pieces, length);
         (event_layout.length, event_layout.end, event_layout.window) = (length, length, Some((0.0, length)));
         let positions = |node| {
-            let events =
-                (1..=trace.node_count_until(node, self.rows.end)).map(|index| EventId { node, index });
-            events.map(|id| pieces.events.get(&id).map_or(f64::NAN, |y| y * em)).collect()
+            let row = |id: EventId| {
+                let id = if is_restart(trace, id) { EventId { index: id.index - 1, ..id } } else { id };
+                pieces.events.get(&id).map_or(f64::NAN, |y| y * em)
+            };
+            let count = trace.node_count_until(node, self.rows.end);
+            let count = count + u32::from(is_restart(trace, EventId { node, index: count + 1 }));
+            (1..=count).map(|index| row(EventId { node, index })).collect()
         };
         event_layout.events = trace.nodes().iter().map(positions).collect();
         place_quiet(trace, &event_layout.axis, &mut event_layout.events);

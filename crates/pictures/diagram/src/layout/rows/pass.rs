@@ -9,7 +9,7 @@ use lightcone_sim::{NodeId, Session};
 use super::across::Across;
 use super::is_restart;
 use super::pieces::{Pieces, Way};
-use super::row::{End, Form};
+use super::row::{self, End, Form};
 use super::taken::Taken;
 use crate::content::excerpt::{Excerpt, Item, Sentence};
 
@@ -53,7 +53,7 @@ pub(super) struct Pass<'a> {
     pub in_flight: Vec<MsgId>,
     /// The late messages that have their first stub and will get a second one, with the end of the first.
     pub held: Map<MsgId, (f64, f64)>,
-    /// The row of each lane's latest mark.
+    /// The row of each lane's latest mark, or a little more if that has a ring.
     pub lanes: Map<NodeId, f64>,
     /// The notes of the present row that have no room beside their dots.
     pub margin_notes: Vec<&'a Sentence>,
@@ -270,7 +270,7 @@ impl<'a> Pass<'a> {
             self.in_flight.retain(|&id| Some(id) != end.message);
             if let Some(id) = end.event {
                 self.pieces.events.insert(id, y);
-                self.lanes.insert(id.node, y);
+                self.lanes.insert(id.node, y + self.half_of(id) - row::DOT);
                 self.in_flight.extend(self.sent_at(id).collect::<Vec<_>>());
             }
         }
@@ -303,7 +303,12 @@ impl<'a> Pass<'a> {
             return crash.map_or(left, |y| left.max(y + HOP));
         };
 
-        let step = if is_restart(self.trace(), id) { 0.0 } else { self.dot };
+        if is_restart(self.trace(), id)
+            && let Some(&recovery) = self.pieces.events.get(&EventId { index: id.index - 1, ..id })
+        {
+            return recovery;
+        }
+        let step = self.dot + self.half_of(id) - row::DOT;
         let on_lane = self.lanes.get(&id.node).map_or(self.dot, |y| y + step);
         // A timer, a call or a fault comes visibly after what went before, unless they begin together.
         let is_later = message.is_none() && self.began.is_none_or(|before| before.at < end.at.at);

@@ -100,15 +100,16 @@ impl Pass<'_> {
             .held
             .iter()
             .filter(|(id, _)| form == Form::Apart && ends.iter().all(|end| end.message != Some(**id)));
-        let mut coming: Vec<(Kind, Area)> = passing
-            .filter_map(|&id| Some((id, self.way_of(id, y + 0.4)?)))
-            .chain(leaving.iter().copied())
-            .chain(waiting.map(|(&id, &from)| (id, Line { from, to: (from.0, y + self.hop(0.0)) })))
+        let open: Vec<(MsgId, Line)> =
+            passing.filter_map(|&id| Some((id, self.way_of(id, y + 0.4)?))).chain(leaving).collect();
+        let mut coming: Vec<(Kind, Area)> = waiting
+            .map(|(&id, &from)| (id, Line { from, to: (from.0, y + self.hop(0.0)) }))
+            .chain(open.iter().copied())
             .map(|(id, line)| (Kind::Arrow(self.excerpt.message(id).round), Area::along(line)))
             .collect();
 
         let round = self.add_label(&strokes, &coming, extra, form)?;
-        coming.extend(leaving.iter().map(|(_, line)| {
+        coming.extend(open.iter().map(|(_, line)| {
             (Kind::Text, Area::enclosing([line.from, (line.to.0, y + AHEAD)].into_iter().map(Area::point)))
         }));
         for end in ends {
@@ -207,7 +208,9 @@ impl Pass<'_> {
             Some((near, _)) if record.fate.kind == FateKind::Cut && !message.is_late => {
                 (Way::Lost, (near, y))
             }
-            _ if message.is_late => (Way::Leaves { is_held: record.by_hand || record.is_held() }, short),
+            _ if message.is_late => {
+                (Way::Leaves { is_held: record.by_hand && !id.is_copy() || record.is_held() }, short)
+            }
             _ => (Way::Lost, short),
         };
         if form >= Form::Tight {

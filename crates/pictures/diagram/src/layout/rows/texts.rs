@@ -54,11 +54,22 @@ impl Pass<'_> {
 
         let Some(first) = others.first() else { return Some(None) };
         let round = self.excerpt.message(first.id).round;
-        if self.labelled.get(&round).is_some_and(|y| others.iter().all(|it| it.line.from.1 < y + SHARED)) {
+        let shares = |y: &f64| others.iter().all(|it| it.line.from.1 < y + SHARED && !self.has_rival(it.id));
+        if self.labelled.get(&round).is_some_and(shares) {
             return Some(None);
         }
-        self.label_one_of(&others, &self.words_of(first.id, false), coming, extra, form)?;
+        let rivals: Vec<Stroke> = others.iter().copied().filter(|it| self.has_rival(it.id)).collect();
+        let choice = if rivals.is_empty() { &others } else { &rivals };
+        self.label_one_of(choice, &self.words_of(first.id, false), coming, extra, form)?;
         Some(Some(round))
+    }
+
+    /// Whether a message's event sends other words to the same receiver. A bare arrow would then seem to have those.
+    fn has_rival(&self, id: MsgId) -> bool {
+        let own = self.excerpt.message(id);
+        let mut others =
+            own.sender.into_iter().flat_map(|event| self.sent_at(event)).map(|id| self.excerpt.message(id));
+        others.any(|other| other.to == own.to && other.round != own.round)
     }
 
     fn label_one_of(

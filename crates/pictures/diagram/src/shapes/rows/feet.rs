@@ -7,7 +7,7 @@ use lightcone_sim::{NodeId, Session};
 use crate::base::classes::Class;
 use crate::base::place::PlacedText;
 use crate::base::scene::{Anchor, Target};
-use crate::base::text::{BOLD, LEADING, wrap};
+use crate::base::text::LEADING;
 use crate::content::names::name_of;
 use crate::content::state::LOG;
 use crate::content::state::cells::Cell;
@@ -15,7 +15,7 @@ use crate::content::state::contrast::compare;
 use crate::content::status::Condition;
 use crate::layout::Layout;
 use crate::layout::names;
-use crate::layout::rows::feet::{Feet, Shelf};
+use crate::layout::rows::feet::{Feet, Shelf, wrap_role};
 use crate::layout::tail::cells::{LINE, PlacedPiece, arrange};
 use crate::shapes::heads::summary;
 use crate::shapes::pen::Pen;
@@ -48,7 +48,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, feet: &Feet, session: &dyn Se
         } else {
             summary.condition.words()
         };
-        let [mut role, fault] = [summary.role.as_str(), fault].map(|words| wrap(words, BOLD, feet.room));
+        let [mut role, fault] = [summary.role.as_str(), fault].map(|words| wrap_role(words, feet.room));
         role.truncate(most.saturating_sub(fault.len()));
 
         let role = role.into_iter().map(|line| ("head-role", summary.hue, line));
