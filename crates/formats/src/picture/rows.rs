@@ -12,15 +12,13 @@ use super::{Picture, PictureLayout, Screen, fit};
 const NATURAL_WIDTH_EM: f64 = 72.0;
 
 impl Screen {
-    /// Whether this screen's story can be drawn in rows. States, and a run as one node sees it, have columns.
-    pub fn has_rows(&self, session: &dyn Session) -> bool {
-        !self.shows_states && session.trace().viewer().is_none()
-    }
-
-    /// Whether a single picture of this screen's story is drawn in rows.
+    /// Whether a single picture of this screen's story is drawn in rows. States, and a run as one node sees it, are not.
     pub(super) fn runs_down(&self, session: &dyn Session) -> bool {
         let view = self.picture.sized_view();
-        self.has_rows(session) && view.flow == Flow::TopToBottom && Rows::can_run_down(session, &view)
+        !self.shows_states
+            && session.trace().viewer().is_none()
+            && view.flow == Flow::TopToBottom
+            && Rows::can_run_down(session, &view)
     }
 
     /// Lays out the story of the moments after `after` and up to `end`. A picture of a fixed size folds moves away until the
@@ -46,6 +44,7 @@ impl Screen {
             height,
             ink: self.ink,
             is_revealed: told.is_some(),
+            shows_states: self.shows_states,
         };
         self.lay_by(session, |picture| picture.lay_rows(session, story, rows, self.selected, known))
     }

@@ -30,16 +30,8 @@ impl Screen {
             .filter(|story| !story.is_empty() || session.trace().viewer().is_some() || features.is_one_story)
     }
 
-    /// Computes one layout for all episodes of `page`. Drawing it at an earlier moment shows only the part up to that
-    /// moment.
-    pub fn lay_story(&self, session: &dyn Session, story: &Story, page: &Telling) -> PictureLayout {
+    fn lay_story(&self, session: &dyn Session, story: &Story, page: &Telling) -> PictureLayout {
         self.lay_by(session, |picture| picture.lay_story(session, story, &self.telling(*page), None))
-    }
-
-    /// Splits the episodes of `whole` into pages on which no column has to be narrowed or hidden.
-    pub fn story_pages(&self, session: &dyn Session, story: &Story, whole: &Telling) -> Vec<Telling> {
-        let layout = self.lay_story(session, story, whole).layout;
-        Layout::story_pages(session, story, &self.telling(*whole), layout.view(), layout.space())
     }
 
     fn telling(&self, mut telling: Telling) -> Telling {
@@ -128,23 +120,6 @@ impl Screen {
             fault.is_none() && latest != last && latest.map(calls_until) > Some(calls_until(end))
         };
         answered.map(|episode| episode.end()).filter(breaks_off).or(latest)
-    }
-}
-
-impl PictureLayout {
-    /// The fraction of the story's length that is drawn by `now`. The narrow strip into which earlier episodes are
-    /// collapsed does not count.
-    pub fn share_until(&self, now: Key) -> f64 {
-        let start = self.columns().iter().find(|it| it.fold != Fold::Strip).map_or(0.0, |first| first.from);
-        (self.layout.x_of(now.instant()) - start) / (self.length() - start)
-    }
-
-    /// Changes a story's layout to the one that a slide shows at `now`. Returns the number of messages that it draws no
-    /// arrow for.
-    pub fn turn_to(&mut self, session: &dyn Session, story: &Story, now: Key) -> usize {
-        let Some(slide) = self.layout.slide_at(session, story, now) else { return 0 };
-        self.layout = slide;
-        self.layout.folded_messages(session.trace(), now)
     }
 }
 

@@ -1,10 +1,9 @@
 //! Slides for PowerPoint and Beamer, one a beat. `run.rs` and `lab.rs` choose each slide's words and scene, and
-//! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides. `episodes.rs` draws
+//! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides. `rows.rs` draws
 //! the figures of a story, and `upright.rs` those for a phone.
 
 mod clutter;
 mod draft;
-mod episodes;
 mod evidence;
 mod figures;
 mod fit;

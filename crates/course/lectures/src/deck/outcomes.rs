@@ -69,7 +69,7 @@ fn is_in_flight(run: &dyn Session, episode: Episode<'_>) -> bool {
 }
 
 /// The episodes that share the slide of the latest one, oldest first.
-pub(super) fn sharing<'a>(run: &dyn Session, story: &'a Story, now: Key) -> Vec<Episode<'a>> {
+fn sharing<'a>(run: &dyn Session, story: &'a Story, now: Key) -> Vec<Episode<'a>> {
     let mut earlier = story.episodes(now);
     earlier.pop();
     earlier.split_off(earlier.iter().rposition(|&it| !is_in_flight(run, it)).map_or(0, |index| index + 1))

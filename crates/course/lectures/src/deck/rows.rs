@@ -10,7 +10,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
 
 use super::draft::Draft;
-use super::episodes::{figure_room, widened};
 use super::fit::for_slide;
 
 /// One slide for each draft.
@@ -55,4 +54,15 @@ pub(super) fn slides(
         known = Some(layout);
     }
     slides
+}
+
+/// The slide's whole width, and the height that the longest text of the `drafts` leaves.
+fn figure_room(drafts: &[Draft]) -> (f64, f64) {
+    let (width, most) = widened(Slide::default()).room();
+    (width, drafts.iter().map(|draft| draft.slide.room().1).fold(most, f64::min))
+}
+
+fn widened(mut slide: Slide) -> Slide {
+    slide.is_wide = true;
+    slide
 }

@@ -12,7 +12,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::story::Story as RunStory;
 
 use super::draft::{Draft, narrowed};
-use super::episodes::Pages;
 use super::fit::{Group, overfull};
 use super::{SlideMaker, outcomes, remarks, rows, words};
 use crate::Story;
@@ -166,6 +165,14 @@ impl SlideMaker<'_> {
         slides
     }
 
+    /// Whether time runs down in the slides of a run. It does in a story of up to ten lanes, unless states or the rule
+    /// need the height.
+    pub fn runs_down(&self, run: &dyn Session, screen: &Screen) -> bool {
+        let has_rule = screen.shows_rule && run.simulation().pseudocode().is_some();
+        let needs_height = has_rule || screen.shows_states || !Rows::can_run_down(run, &screen.picture.view);
+        !self.runs_across && !needs_height && screen.story(run).is_some()
+    }
+
     fn episodes(
         &self,
         run: &dyn Session,
@@ -173,15 +180,8 @@ impl SlideMaker<'_> {
         screen: &Screen,
         drafts: Vec<Draft>,
     ) -> Vec<Slide> {
-        // The rule stands at the end of the lanes, so it would take half of their height.
-        let has_rule = screen.shows_rule && run.simulation().pseudocode().is_some();
-        let is_down = !self.runs_across && !has_rule && Rows::can_run_down(run, &screen.picture.view);
-        let flow = if is_down { Flow::TopToBottom } else { Flow::LeftToRight };
-        let mut slides = if screen.has_rows(run) {
-            rows::slides(run, story, screen, &drafts, (flow, self.theme))
-        } else {
-            Pages::new(run, story, screen, &drafts, self.theme).slides(&drafts)
-        };
+        let flow = if self.runs_down(run, screen) { Flow::TopToBottom } else { Flow::LeftToRight };
+        let mut slides = rows::slides(run, story, screen, &drafts, (flow, self.theme));
 
         // A story's picture shows every lane. If a slide cannot hold that, try the diagram of all messages for it,
         // which can hide idle lanes.

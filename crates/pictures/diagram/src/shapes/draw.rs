@@ -92,7 +92,15 @@ impl Layout {
             layers: Vec::new(),
             words: Vec::new(),
         });
-        body.rows(&RowPainter { layout: self, rows, moment: &moment });
+        let painter = RowPainter { layout: self, rows, moment: &moment };
+        match &self.tail.states {
+            Some(states) => {
+                body.now("episodes", &|pen| painter.ground(pen));
+                body.layers.extend(painter.states(states));
+                body.now(LayerKind::Headings.name(), &|pen| painter.texts(pen));
+            }
+            None => body.rows(&painter),
+        }
         heads.now(LayerKind::Heads.name(), &|pen| {
             match self.view.flow {
                 Flow::TopToBottom => feet::names(pen, self, session),

@@ -43,12 +43,22 @@ pub(crate) fn layers(
 
         let shapes = match known.iter().find(|(known, _)| *known == snapshot) {
             Some((_, shapes)) => shapes.clone(),
-            None => Rc::new(Painter { layout, states, session, snapshot }.column()),
+            None => Rc::new(self::column(layout, states, session, snapshot)),
         };
         states.drawn.borrow_mut().push((snapshot, shapes.clone()));
         layers.push(Layer { name: "states", chunk, shapes });
     }
     layers
+}
+
+/// The shapes of all nodes' states in one column.
+pub(crate) fn column(
+    layout: &Layout,
+    states: &StateColumnLayout,
+    session: &dyn Session,
+    snapshot: Snapshot,
+) -> Vec<Shape> {
+    Painter { layout, states, session, snapshot }.column()
 }
 
 struct Painter<'a> {

@@ -4,6 +4,7 @@
 mod marks;
 mod meshes;
 mod sentences;
+mod states;
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
@@ -16,6 +17,7 @@ use lightcone_sim::{NodeId, Session};
 use self::marks::Chosen;
 pub(crate) use self::marks::{borders, sections};
 pub(crate) use self::meshes::Mesh;
+pub(crate) use self::states::States;
 use crate::base::ink::Ink;
 use crate::base::view::{Labels, View};
 use crate::content::borders::end_of_move;
@@ -59,6 +61,7 @@ pub(crate) enum Item {
     End(MsgId),
     /// A sentence that has no event, such as a stall's.
     Sentence(Sentence),
+    States(States),
     /// A phase in which all tell all.
     Mesh(Mesh),
     /// The start or the end of a partition or a cut.

@@ -178,7 +178,7 @@ fn note(session: &dyn Session, node: NodeId, class: &'static str, words: String)
     Note { node, class, words, sentence: Sentence { detail, ..Sentence::default() } }
 }
 
-fn of_episode(session: &dyn Session, episode: Episode<'_>) -> Sentence {
+pub(super) fn of_episode(session: &dyn Session, episode: Episode<'_>) -> Sentence {
     let heading = episode.heading(session);
     let whole = heading.to_string();
     let title = whole[..whole.len() - heading.detail.len()].trim_end().to_owned();

@@ -46,6 +46,8 @@ pub(super) struct Across {
     /// The width of the margin, which may be 0.
     pub margin: f64,
     pub width: f64,
+    /// The room along the lanes for one picture of all nodes' states. 0 unless the story shows states.
+    pub states_length: f64,
 }
 
 #[derive(Debug)]
@@ -128,7 +130,7 @@ impl Across {
             lanes.push((node, x));
             x += step * gap;
         }
-        Across { lanes, walls: Vec::new(), is_down, gap, margin, width }
+        Across { lanes, walls: Vec::new(), is_down, gap, margin, width, states_length: 0.0 }
     }
 
     pub fn lanes(&self, trace: &Trace, em: f64) -> Lanes {

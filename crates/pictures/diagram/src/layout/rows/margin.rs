@@ -124,7 +124,8 @@ impl Pass<'_> {
 
     fn write_paragraph(&mut self, y: f64, from: Key, fill: &dyn Fn(&mut Paragraph)) {
         if !self.across.is_down {
-            self.margin_floor = self.write_column(y, LINES, COLUMN.0, fill);
+            self.margin_floor =
+                self.write_column(y, LINES, COLUMN.0.max(self.across.states_length - 2.0 * COLUMN.1), fill);
             return;
         }
 

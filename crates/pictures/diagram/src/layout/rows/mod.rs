@@ -44,11 +44,12 @@ use lightcone_sim::{Ns, Session, sorted};
 use self::across::Across;
 use self::feet::Feet;
 use self::folding::{Claim, Folding};
+use self::margin::MARGIN_ACROSS;
 use self::pass::Pass;
 use self::pieces::{Pieces, Way};
 use crate::base::ink::Ink;
 use crate::base::scene::Scene;
-use crate::base::view::{Frame, Space, TimeScale, View};
+use crate::base::view::{Flow, Frame, Space, TimeScale, View};
 use crate::content::cast::key_of;
 use crate::content::excerpt::{Excerpt, Span};
 use crate::content::focus::Marks;
@@ -94,6 +95,8 @@ pub struct Rows {
     pub ink: Ink,
     /// Whether several slides reveal the picture. The present move is then tinted.
     pub is_revealed: bool,
+    /// Whether it shows the nodes' states at each outcome, in place of messages. Time then runs across.
+    pub shows_states: bool,
 }
 
 /// What the length of the viewport means for a picture in rows.
@@ -160,6 +163,7 @@ impl Layout {
         let (view, space) = sane(view, space, trace.reached());
         let mut view =
             View { scale: TimeScale::Warped, hide_future: true, overview: false, focus: None, ..view };
+        view.flow = if rows.shows_states { Flow::LeftToRight } else { view.flow };
         view.unfolded.extend(folding::evidence(session, rows.end));
         let rows = Rows { ink: rows.ink.decided(session, &view), ..rows };
 
@@ -182,7 +186,7 @@ impl Layout {
         let count = roomy.or_else(tight).unwrap_or(all[all.len() - 1]);
         let plan = plan_of(count, known);
 
-        let spreads = SPREADS.into_iter().filter(|_| rows.height == Height::Exactly);
+        let spreads = SPREADS.into_iter().filter(|_| rows.height == Height::Exactly && !rows.shows_states);
         let spread = spreads.map(|spread| plan.pass(session, spread)).find(|it| it.length <= plan.room());
         let usual = if rows.height == Height::Any { AMPLE_SPREAD } else { 1.0 };
         let pieces = spread.unwrap_or_else(|| plan.pass(session, usual));
@@ -240,7 +244,10 @@ impl Plan {
     ) -> Plan {
         let (trace, em) = (session.trace(), view.text_px);
         let rows = Rows { after: spans[0].after, ..rows };
-        let excerpt = Excerpt::of(session, story, view, rows.ink, spans);
+        let excerpt = match rows.shows_states {
+            true => Excerpt::of_states(session, story, rows.ink, spans),
+            false => Excerpt::of(session, story, view, rows.ink, spans),
+        };
         let mut across = Across::of(session, view, &excerpt, space.across_px / em);
         let lanes = across.lanes(trace, em);
         let mut bands = bands(session.scenario(), trace, &lanes, view);
@@ -258,7 +265,11 @@ impl Plan {
         let is_alike = |(it, _): &(&Layout, _)| {
             it.lanes == stage.lanes && it.space == space && it.view.state == view.state
         };
-        let feet = if let Some((known, feet)) = known.filter(is_alike) {
+        let feet = if rows.shows_states {
+            stage = stage.with_states(known.map(|(known, _)| known), session, MARGIN_ACROSS);
+            across.states_length = stage.states_length().unwrap_or_default();
+            Feet::default()
+        } else if let Some((known, feet)) = known.filter(is_alike) {
             stage.tail = known.tail.clone();
             feet.clone()
         } else {

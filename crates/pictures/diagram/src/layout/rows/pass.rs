@@ -11,7 +11,7 @@ use super::is_restart;
 use super::pieces::{Pieces, Way};
 use super::row::{self, End, Form};
 use super::taken::Taken;
-use crate::content::excerpt::{Excerpt, Item, Sentence};
+use crate::content::excerpt::{Excerpt, Item, Sentence, States};
 
 /// The least height of an arrow, and the least distance between two dots on a lane.
 const HOP: f64 = 1.2;
@@ -112,6 +112,7 @@ impl<'a> Pass<'a> {
                 _ if placed.contains(&index) => continue,
                 Item::Move(title) => self.begin_move(*at, title),
                 Item::Fold(words) => self.end_fold(*at, words),
+                Item::States(states) => self.add_states(*at, states),
                 Item::Mesh(mesh) => self.add_mesh(*at, mesh),
                 Item::Links => self.change_links(*at),
                 Item::Sentence(_) => self.tell(*at, item.sentences(), self.row),
@@ -149,6 +150,18 @@ impl<'a> Pass<'a> {
         self.row = self.margin_row();
         self.write_title(self.row, title, at);
         self.began = Some(at);
+    }
+
+    fn add_states(&mut self, at: Key, states: &States) {
+        let top = self.floor();
+        self.pieces.rules.push((at, top));
+        self.pieces.states.push((at, top, states.span));
+
+        self.margin_floor = top + AROUND_RULE / 2.0;
+        let y = self.margin_row();
+        states.title.iter().for_each(|(title, from)| self.write_title(y, title, *from));
+        states.outcome.iter().for_each(|outcome| self.write_sentence(y, outcome, at));
+        self.row = top + self.across.states_length;
     }
 
     fn end_fold(&mut self, at: Key, words: &str) {

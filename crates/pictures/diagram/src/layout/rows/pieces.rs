@@ -5,6 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
 
 use crate::base::place::PlacedText;
+use crate::content::excerpt::Span;
 use crate::content::state::cells::Cell;
 use crate::layout::geometry::{Area, Line};
 
@@ -18,6 +19,8 @@ pub(crate) struct Pieces {
     pub outcomes: Vec<(Key, EventId)>,
     pub bars: Vec<Bar>,
     pub meshes: Vec<MeshBand>,
+    /// The row at which each picture of all nodes' states begins, and the part of the run that it tells.
+    pub states: Vec<(Key, f64, Span)>,
     /// The blank ground behind sentences that lie across the lanes.
     pub grounds: Vec<(Key, Area)>,
     /// The thin line above each move.

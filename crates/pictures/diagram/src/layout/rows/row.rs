@@ -4,7 +4,7 @@
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted;
-use lightcone_sim::trace::FateKind;
+use lightcone_sim::trace::{EventKind, FateKind};
 
 use super::is_restart;
 use super::pass::Pass;
@@ -127,7 +127,10 @@ impl Pass<'_> {
         let is_own = |other: EventId| {
             other == id || other == EventId { index: id.index + 1, ..id } && is_restart(self.trace(), other)
         };
-        if self.trace().violations().iter().any(|violation| is_own(violation.event)) { RING } else { DOT }
+        // The mark of a clock's change hangs below its place.
+        let is_clock = self.trace().event(id).is_some_and(|it| it.kind == EventKind::Clock);
+        let has_ring = self.trace().violations().iter().any(|violation| is_own(violation.event));
+        if has_ring || is_clock { RING } else { DOT }
     }
 
     /// The line from a message's sender to its receiver's lane at `y`.

@@ -393,41 +393,6 @@ impl Layout {
         Layout { bars, lane_spans: lane_spans(trace, &self.event_layout), ..self }
     }
 
-    /// Splits the episodes of `telling` into pages for a slide deck. A page takes episodes as long as all its columns
-    /// fit without becoming narrow or sliding off, and always takes at least one.
-    pub fn story_pages(
-        session: &dyn Session,
-        story: &Story,
-        telling: &Telling,
-        view: &View,
-        space: Space,
-    ) -> Vec<Telling> {
-        let stage = Layout::stage(None, session, telling, view, space, None);
-        let fits = |page: &Telling| {
-            let writer = Writer::new(session, story, &stage, *page);
-            let board = writer.board(None);
-            board.length() <= writer.room
-                && board.parts.iter().all(|part| part.fold() == Fold::Open || part.end < page.from)
-        };
-
-        let mut pages: Vec<Telling> = Vec::new();
-        for episode in
-            story.episodes(telling.now).into_iter().filter(|episode| episode.first() >= telling.from)
-        {
-            match pages.last_mut().filter(|page| fits(&Telling { now: episode.end(), ..**page })) {
-                Some(page) => page.now = episode.end(),
-                None => pages.push(Telling {
-                    from: episode.first(),
-                    fills: true,
-                    states: telling.states,
-                    ink: telling.ink,
-                    ..Telling::at(episode.end())
-                }),
-            }
-        }
-        pages
-    }
-
     /// A story's columns, in order. Empty in any other layout.
     pub fn columns(&self) -> &[Column] {
         self.told.as_ref().map_or(&[], |told| &told.columns)
@@ -510,7 +475,10 @@ impl Layout {
             stage.gutter = gutter.max(names.min(space.along_px / 5.0).ceil());
         }
         match alike {
-            _ if telling.states => stage.with_states(known, session),
+            _ if telling.states => {
+                let lines = LINES + if ink.has(Ink::MOVE_COLUMNS) { moves::MOVE_LINES } else { 0 };
+                stage.with_states(known, session, row(lines))
+            }
             Some(known) => Layout { tail: known.tail.clone(), ..stage },
             None => stage.with_tail(known, session),
         }

@@ -8,7 +8,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::skew::Skew;
 use lightcone_sim::story::{Episode, Heading, Story};
-use lightcone_sim::trace::{EventKind, FateKind};
+use lightcone_sim::trace::EventKind;
 use lightcone_sim::{Ns, Session};
 
 use crate::base::ink::Ink;
@@ -137,29 +137,6 @@ impl Written {
 }
 
 impl Layout {
-    /// This story as it is at `now`, for a slide. The current column has its final width, and quorum counts are left
-    /// out of the state pictures, so that they appear only at their outcomes. `None` if this is no story.
-    pub fn slide_at(&self, session: &dyn Session, story: &Story, now: Key) -> Option<Layout> {
-        let mut slide = self.told.as_ref()?.written.clone()?.revealed(session, story, now);
-        slide.tail.is_on_slide = true;
-        // A message in flight is no evidence for an outcome, unless the author has delayed it. A later slide draws it whole.
-        // Between two outcomes of a move, the author has chosen the moment.
-        let is_outcome = |last: &Episode<'_>| last.end() == now || last.moment(session) == now;
-        if !self.ink.has(Ink::MOVE_COLUMNS) || story.episodes(now).last().is_some_and(is_outcome) {
-            for arrow in &mut slide.event_layout.arrows {
-                let Some(record) = session.trace().message(arrow.id) else { continue };
-                let is_delayed = arrow.held || record.by_hand && record.fate.kind != FateKind::Dropped;
-                arrow.hidden |=
-                    !is_delayed && Key::fate(record.fate.at.min(record.fate.lost), record.to, arrow.id) > now;
-            }
-            slide.event_layout.cut_into_chunks();
-        }
-        for (column, whole) in slide.told.as_mut()?.columns.iter_mut().zip(self.unrevealed().columns()) {
-            column.to = whole.to;
-        }
-        Some(slide)
-    }
-
     /// Whether a label may be shown at `now`. In a story, an arrow's label appears once the arrow has ended, or has
     /// grown as far as the label. Always true for other labels and other layouts.
     pub(crate) fn has_reached(&self, label: &Caption, now: Key) -> bool {

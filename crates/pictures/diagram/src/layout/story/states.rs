@@ -10,7 +10,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
 use lightcone_sim::{NodeId, Ns, Session};
 
-use crate::base::ink::Ink;
 use crate::base::scene::Shape;
 use crate::base::text::bold_width;
 use crate::base::view::{Flow, View};
@@ -19,8 +18,7 @@ use crate::content::state::cells::{Order, Sign};
 use crate::content::state::survey::{NODES, Subject, Survey};
 use crate::content::status::Condition;
 use crate::layout::lanes::Lanes;
-use crate::layout::story::headings::{LINES, MARGIN, row};
-use crate::layout::story::moves::MOVE_LINES;
+use crate::layout::story::headings::MARGIN;
 use crate::layout::tail::cells::{LINE, height_of, wide};
 use crate::layout::tail::columns::divide;
 use crate::layout::tail::{EDGE, Row};
@@ -73,7 +71,7 @@ impl Layout {
     }
 
     /// The minimum length of every column. `None` unless the columns show states.
-    pub(super) fn states_length(&self) -> Option<f64> {
+    pub(crate) fn states_length(&self) -> Option<f64> {
         self.tail.states.as_ref().map(|states| states.length)
     }
 
@@ -90,8 +88,13 @@ impl Layout {
     }
 
     /// Lays out the rows of states on this stage, and repositions the lanes to match. Called instead of `with_tail`.
-    /// `known` must be a layout of the same run.
-    pub(super) fn with_states(mut self, known: Option<&Layout>, session: &dyn Session) -> Layout {
+    /// `known` must be a layout of the same run. `headings` is the room above horizontal lanes.
+    pub(crate) fn with_states(
+        mut self,
+        known: Option<&Layout>,
+        session: &dyn Session,
+        headings: f64,
+    ) -> Layout {
         let known = known.filter(|known| known.shows_states() && known.view.state == self.view.state);
         let survey = known.map_or_else(|| Rc::new(survey(session, &self.view)), |it| it.tail.survey.clone());
 
@@ -112,15 +115,14 @@ impl Layout {
 
         self.tail.survey = survey;
         self.tail.states = Some(match self.view.flow {
-            Flow::LeftToRight => self.rows_on_lanes(session),
+            Flow::LeftToRight => self.rows_on_lanes(session, headings),
             Flow::TopToBottom => self.rows_as_list(session),
         });
         self
     }
 
-    fn rows_on_lanes(&mut self, session: &dyn Session) -> StateColumnLayout {
+    fn rows_on_lanes(&mut self, session: &dyn Session, across: f64) -> StateColumnLayout {
         let em = self.view.text_px;
-        let across = row(LINES + if self.ink.has(Ink::MOVE_COLUMNS) { MOVE_LINES } else { 0 });
         let lanes = |raised: f64| self.even_lanes(across + HEADER_HEIGHT - raised, 2.2 + raised);
         let height = lanes(0.0).gap / em - ROW_GAP;
         let is_below = height >= 2.0 * LINE.0;

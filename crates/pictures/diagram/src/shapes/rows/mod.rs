@@ -2,24 +2,28 @@
 
 pub(super) mod feet;
 
+use std::rc::Rc;
+
 use lightcone_sim::order::Key;
 use lightcone_sim::trace::FateKind;
 
 use crate::base::classes::Class;
 use crate::base::palette::hue_in;
 use crate::base::place::{Place, PlacedText, at};
-use crate::base::scene::Target;
+use crate::base::scene::{Layer, Target};
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
 use crate::layout::geometry::Area;
 use crate::layout::rows::RowLayout;
 use crate::layout::rows::pieces::{Owner, Stroke, Way};
 use crate::layout::shaft::Shaft;
+use crate::layout::story::states::{Snapshot, StateColumnLayout};
 use crate::layout::tail::cells::{BOX, flow};
 use crate::shapes::arrows::{self, Style, refusal};
 use crate::shapes::moment::{Emphasis, Moment};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::Signs;
+use crate::shapes::states;
 
 /// Half the width of a bar on a lane, in em.
 const HALF_BAR: f64 = 0.28;
@@ -86,6 +90,17 @@ impl RowPainter<'_> {
         {
             pen.circle("last-ring", Class::LastRing, pen.flow.place(x, y), self.em() / 1.5);
         }
+    }
+
+    /// A layer for each picture of all nodes' states.
+    pub fn states(&self, columns: &StateColumnLayout) -> impl Iterator<Item = Layer> {
+        let shown = (0..).zip(&self.rows.pieces.states).filter(|(_, (from, ..))| self.shows(*from));
+        shown.map(move |(chunk, &(_, y, span))| {
+            let snapshot =
+                Snapshot { from: y * self.em(), before: span.after, now: span.end.min(self.moment.now) };
+            let shapes = Rc::new(states::column(self.layout, columns, self.moment.session, snapshot));
+            Layer { name: "states", chunk, shapes }
+        })
     }
 
     pub fn meshes(&self, pen: &mut Pen) {
