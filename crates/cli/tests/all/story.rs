@@ -251,3 +251,23 @@ fn a_deck_in_rows_reveals_one_picture_and_needs_a_story() {
     let refused = draw(demo.path(), "space-time");
     assert!(refused.code == 2 && refused.err.contains("only for a story"), "{refused:?}");
 }
+
+#[test]
+fn a_deck_runs_down_unless_it_is_asked_to_run_across_or_has_too_many_lanes() {
+    let runs_down = |servers: u32, flags: &[&str]| {
+        let demo = TempFile::new("flow.moves", &format!("raft with {servers} servers\nA times out"));
+        let parts = unzipped(&crate::slides::written("flow.pptx", &[&["draw", demo.path()], flags].concat()));
+        let slide = slides(&parts)[0];
+        assert!(slide.contains("vote? 1") && !slide.contains("Not shown"), "{servers} servers, {flags:?}");
+
+        // The offset of the shape that has a lane's name.
+        let [a, b] = ["A", "B"].map(|name| {
+            let shape = &slide[..slide.find(&format!("<a:t>{name}</a:t>")).expect("a name")];
+            let offset = &shape[shape.rfind("<a:off ").expect("an offset")..];
+            offset.split('"').nth(3).expect("its y").to_owned()
+        });
+        a == b
+    };
+    assert!(runs_down(3, &[]) && runs_down(10, &[]));
+    assert!(!runs_down(3, &["--flow", "lr"]) && !runs_down(11, &[]));
+}

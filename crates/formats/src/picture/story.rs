@@ -47,9 +47,7 @@ impl Screen {
         let mut telling = Telling::at(to.map_or(now, |to| now.min(Key::end_of(to))));
         telling.fills = true;
         telling.failure = self.failure(session).filter(|_| from.or(to).is_none()).map(|it| it.symptom);
-        if let Some(before) = from.and_then(|from| from.0.checked_sub(1)) {
-            telling.from = Key::end_of(Ns(before));
-        }
+        telling.from = self.picture.start();
 
         if self.runs_down(session) {
             // Rows never squeeze, so many lanes on narrow paper would shrink the type.
@@ -138,6 +136,11 @@ fn omitted_events_sentence(story: &Story, shown: Key, end: Key) -> Option<String
 }
 
 impl Picture {
+    /// The last moment before the time range.
+    pub fn start(&self) -> Key {
+        self.from.and_then(|from| from.0.checked_sub(1)).map_or(Key::START, |before| Key::end_of(Ns(before)))
+    }
+
     fn lay_story(
         &self,
         session: &dyn Session,

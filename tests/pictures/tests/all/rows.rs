@@ -16,7 +16,7 @@ pub fn screen(size: Size) -> Screen {
 
 pub fn lay(session: &dyn Session, size: Size) -> PictureLayout {
     let screen = screen(size);
-    let story = screen.story(session).filter(|_| screen.has_rows(session)).expect("a story in rows");
+    let story = screen.story(session).expect("a story");
     screen.lay_rows(session, &story, (Key::START, end(session)), None, None)
 }
 

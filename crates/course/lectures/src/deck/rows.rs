@@ -22,19 +22,14 @@ pub(super) fn slides(
 ) -> Vec<Slide> {
     let mut slides = Vec::new();
     let mut known = None;
+    let after = screen.picture.start();
     while slides.len() < drafts.len() {
         let rest = &drafts[slides.len()..];
         let told = drafts[..slides.len()].iter().map(|it| it.now).rfind(|&now| now < rest[0].now);
         let lay = |count: usize| {
             let mut screen = for_slide(screen, figure_room(&rest[..count]), MIN_TEXT_PX);
             screen.picture.view.flow = flow;
-            screen.lay_rows(
-                run,
-                story,
-                (Key::START, rest[count - 1].now),
-                told.or(Some(Key::START)),
-                known.as_ref(),
-            )
+            screen.lay_rows(run, story, (after, rest[count - 1].now), told.or(Some(after)), known.as_ref())
         };
 
         let shared = (2..=rest.len()).map(|count| (lay(count), count)).take_while(|(it, _)| it.is_roomy());
