@@ -2,8 +2,8 @@
 
 use lightcone_diagram::{Flow, Geometry, Scene, Shape};
 use lightcone_formats::picture::{PictureLayout, Screen, Size};
-use lightcone_sim::Session;
 use lightcone_sim::order::Key;
+use lightcone_sim::{Ns, Scenario, Session};
 use lightcone_test_data::input_text;
 
 use crate::moves::{end, play, shapes, words};
@@ -138,4 +138,25 @@ fn a_fast_clock_has_denser_ticks() {
         picture("raft; A times out; B's clock runs 2 times as fast; A crashes; time passes", Size::Natural);
     let [wrong, all] = ["clock-tick wrong", "clock-tick"].map(|class| shapes(&scene, class).count());
     assert!(wrong > (all - wrong) / 2 && all > wrong, "{wrong} of {all}");
+}
+
+#[test]
+fn a_late_prepare_does_not_put_its_band_after_the_commits() {
+    let usual = (lightcone_protocols::find("pbft").unwrap().scenario)(None);
+    let run = lightcone_tests::run::run(&Scenario { until: Ns::ms(1000), ..usual });
+    let screen = screen(Size::Slide);
+    let story = screen.story(&*run).expect("a story");
+
+    let mut compared = 0;
+    for now in story.episodes(end(&*run)).iter().map(|it| it.end()) {
+        let layout = screen.lay_rows(&*run, &story, (Key::START, now), Some(now), None);
+        let told = words(&layout.shapes(&*run, now).0);
+        for number in 1..4 {
+            let [prepare, commit] =
+                ["prepare", "commit"].map(|kind| told.find(&format!("{kind} {number}: from")));
+            assert!(commit.is_none() || prepare < commit, "{told}");
+            compared += usize::from(prepare.is_some() && commit.is_some());
+        }
+    }
+    assert!(compared > 0);
 }

@@ -6,7 +6,6 @@ use lightcone_formats::drawing::Drawing;
 use lightcone_formats::picture::Screen;
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
 use lightcone_sim::Session;
-use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
 
 use super::draft::Draft;

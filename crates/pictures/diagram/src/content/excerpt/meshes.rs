@@ -65,15 +65,18 @@ impl Mesh {
         })
     }
 
-    /// The moment of the band: the first arrival that `is_drawn`, or else the first of all. `None` if none lies in `spans`.
+    /// The moment of the band: the first arrival that `is_drawn`. It is never after the middle one of all, so that stragglers
+    /// do not reorder the phases. `None` if no arrival lies in `spans`.
     pub(super) fn moment(
         &self,
         trace: &Trace,
         spans: &[Span],
         is_drawn: impl Fn(&Key) -> bool,
     ) -> Option<Key> {
-        let arrivals = self.messages.iter().filter_map(|&id| Some(key_of(trace, handler(trace, id, NEVER)?)));
-        let arrivals = arrivals.filter(|&at| spans.iter().any(|span| span.has(at)));
-        arrivals.clone().filter(is_drawn).min().or(arrivals.min())
+        let handlers = self.messages.iter().filter_map(|&id| handler(trace, id, NEVER));
+        let arrivals: Set<Key> = handlers.map(|event| key_of(trace, event)).collect();
+        let mut shown = arrivals.iter().copied().filter(|&at| spans.iter().any(|span| span.has(at)));
+        let middle = arrivals.iter().copied().nth(arrivals.len() / 2)?;
+        Some(shown.clone().find(is_drawn).or(shown.next())?.min(middle))
     }
 }

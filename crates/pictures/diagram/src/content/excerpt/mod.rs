@@ -125,13 +125,16 @@ impl Excerpt {
             sentences::vector_legend(session, view).zip(spans.first()).map(|(it, span)| (span.after, it)),
         );
         items.extend(sentences::folds(session, story, spans));
+
+        // Marks from within a fold all stand at its end, but keep their order.
+        let mut marks = Vec::new();
         for mesh in &chosen.meshes {
             let at = mesh.moment(trace, spans, |at| chosen.events.contains_key(at));
-            items.extend(at.map(|at| (at, Item::Mesh(mesh.clone()))));
+            marks.extend(at.map(|at| (at, Item::Mesh(mesh.clone()))));
         }
-        items.extend(
-            chosen.events.iter().map(|(&at, &id)| (first_shown(spans, at), Item::Event(id, Vec::new()))),
-        );
+        marks.extend(chosen.events.iter().map(|(&at, &id)| (at, Item::Event(id, Vec::new()))));
+        sorted::sort_by_key(&mut marks, |(at, _)| *at);
+        items.extend(marks.into_iter().map(|(at, item)| (first_shown(spans, at), item)));
         items.extend(chosen.link_changes.iter().map(|&at| (at, Item::Links)));
 
         let mut excerpt = Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() };
