@@ -10,7 +10,7 @@ permissions:
 concurrency:
   group: pages
 env:
-  RUST: "1.95"
+  RUST: "1.100"
 jobs:
   test:
     uses: ./.github/workflows/test.yml

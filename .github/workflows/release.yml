@@ -6,7 +6,7 @@ on:
 permissions:
   contents: read
 env:
-  RUST: "1.95"
+  RUST: "1.100"
 jobs:
   test:
     uses: ./.github/workflows/test.yml

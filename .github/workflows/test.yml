@@ -18,14 +18,14 @@ jobs:
     timeout-minutes: ${{ inputs.arguments && 240 || 90 }}
     # As root on Debian, xtask installs the browsers and tools itself. The version is fixed, because each Rust brings more lints.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v6
       # Debian's node is too old.
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       # The checkout belongs to another user, and the tests install from it with git.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run ${{ inputs.arguments }}

@@ -9,8 +9,8 @@ use crate::command;
 use crate::failure::Failure;
 use crate::project::Project;
 
-/// The minimum (major, minor) version of Node.js for the browser tests.
-const OLDEST_NODE: (u32, u32) = (20, 19);
+/// The minimum major version of Node.js.
+const OLDEST_NODE: u32 = 26;
 
 /// The name of both the binary and its Debian package.
 const HEADLESS_SHELL: &str = "chromium-headless-shell";
@@ -76,7 +76,7 @@ impl Program {
             Program::Firefox => "Firefox".to_owned(),
             Program::WebkitDriver => "WebKitWebDriver".to_owned(),
             Program::XvfbRun => "xvfb-run".to_owned(),
-            Program::Node => format!("node {}.{} or newer", OLDEST_NODE.0, OLDEST_NODE.1),
+            Program::Node => format!("node {OLDEST_NODE} or newer"),
             Program::Npm => "npm".to_owned(),
             Program::RsvgConvert => "rsvg-convert".to_owned(),
             Program::Pdftoppm => "pdftoppm".to_owned(),
@@ -93,8 +93,8 @@ impl Program {
             Program::WebkitDriver => &["webkit2gtk-driver", "fonts-dejavu-core"],
             Program::XvfbRun => &["xvfb", "xauth"],
             Program::Chromedriver => &["chromium-driver"],
-            Program::Node => &["nodejs"],
-            Program::Npm => &["npm"],
+            // Debian's are too old.
+            Program::Node | Program::Npm => &[],
             Program::RsvgConvert => &["librsvg2-bin", "fonts-dejavu-core"],
             Program::Pdftoppm => &["poppler-utils"],
         }
@@ -103,9 +103,9 @@ impl Program {
 
 /// Returns the programs' paths, in order. Installs missing ones if running as root on Debian.
 pub fn get<const N: usize>(wanted: [Program; N]) -> Result<[PathBuf; N], Failure> {
-    let missing = missing(&wanted);
-    if !missing.is_empty() && apt_is_ours() {
-        apt_install(&packages(&missing))?;
+    let packages = packages(&missing(&wanted));
+    if !packages.is_empty() && apt_is_ours() {
+        apt_install(&packages)?;
     }
     for program in wanted {
         if program.find().is_none() {
@@ -131,10 +131,11 @@ fn not_installed(program: Program) -> Failure {
         Program::Firefox => ", or name an installed one in the variable FIREFOX",
         _ => "",
     };
-    Failure::Missing {
-        thing: program.words(),
-        remedy: format!("install it (on Debian: `apt-get install {packages}` as root){variable}"),
-    }
+    let remedy = match program {
+        Program::Node | Program::Npm => "install Node.js from https://nodejs.org".to_owned(),
+        _ => format!("install it (on Debian: `apt-get install {packages}` as root){variable}"),
+    };
+    Failure::Missing { thing: program.words(), remedy }
 }
 
 /// Looks for a browser in the environment variable, then on PATH, then in the usual macOS and Windows `places`.
@@ -154,9 +155,8 @@ fn is_recent(node: &Path) -> bool {
         .is_some_and(|output| node_version(&output) >= Some(OLDEST_NODE))
 }
 
-fn node_version(output: &str) -> Option<(u32, u32)> {
-    let mut numbers = output.trim().strip_prefix('v')?.split('.').map(|number| number.parse().ok());
-    Some((numbers.next()??, numbers.next()??))
+fn node_version(output: &str) -> Option<u32> {
+    output.trim().strip_prefix('v')?.split('.').next()?.parse().ok()
 }
 
 /// Whether this is Debian and we run as root, so that apt can install packages.
@@ -270,9 +270,8 @@ mod tests {
 
     #[test]
     fn node_tells_its_version() {
-        assert_eq!(node_version("v20.20.2\n"), Some((20, 20)));
-        assert!(node_version("v20.9.0") < Some(OLDEST_NODE));
-        assert!(node_version("v22.1.0") > Some(OLDEST_NODE));
+        assert_eq!(node_version("v26.15.1\n"), Some(26));
+        assert!(node_version("v24.9.0") < Some(OLDEST_NODE));
         assert_eq!(node_version("nonsense"), None);
     }
 
@@ -283,6 +282,7 @@ mod tests {
         assert!(sentence.contains("apt-get install chromium-driver"), "{sentence}");
         let sentence = not_installed(Program::Firefox).to_string();
         assert!(sentence.contains("firefox-esr") && sentence.contains("variable FIREFOX"), "{sentence}");
-        assert_eq!(packages(&[Program::Chromium, Program::Npm]), ["chromium", "fonts-dejavu-core", "npm"]);
+        assert_eq!(packages(&[Program::Chromium, Program::Npm]), ["chromium", "fonts-dejavu-core"]);
+        assert!(not_installed(Program::Node).to_string().contains("nodejs.org"));
     }
 }

@@ -14,7 +14,7 @@ pub const WASM: &str = "wasm32-unknown-unknown";
 const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
 
 /// Must match `Trunk.toml`.
-const TRUNK_VERSION: &str = "0.21.14";
+const TRUNK_VERSION: &str = "0.22.1";
 
 /// Overrides of cargo's release profile for installing tools. Fully optimised, each tool would take a quarter of an
 /// hour to compile.
