@@ -24,6 +24,9 @@ jobs:
       - run: rustup toolchain install ${{ env.RUST }} --profile minimal && rustup default ${{ env.RUST }}
       - id: pages
         uses: actions/configure-pages@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: cargo xtask build --address "$ADDRESS/"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}

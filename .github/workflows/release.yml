@@ -18,6 +18,9 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install ${{ env.RUST }} --profile minimal && rustup default ${{ env.RUST }}
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: cargo xtask build
       - uses: actions/upload-artifact@v7
         with:

@@ -174,7 +174,7 @@ fn read_marks(text: &str) -> Option<Vec<[u8; 2]>> {
     if text.len() > MARKS_MAX * 4 || !text.len().is_multiple_of(4) {
         return None;
     }
-    Some(from_hex(text)?.chunks_exact(2).map(|pair| [pair[0], pair[1]]).collect())
+    Some(from_hex(text)?.as_chunks().0.to_vec())
 }
 
 mod short_hash {

@@ -111,7 +111,7 @@ impl Resources<'_> {
             }
             content.restore_state();
         }
-        content.finish()
+        content.finish().into_vec()
     }
 
     fn set_style(&mut self, content: &mut Content, style: &Style) {

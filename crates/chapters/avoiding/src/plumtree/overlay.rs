@@ -35,7 +35,7 @@ pub(super) fn draw(servers: u16, links: u16) -> Vec<Set<NodeId>> {
 }
 
 fn in_pairs(order: &[u16]) -> Vec<(u16, u16)> {
-    order.chunks_exact(2).map(|pair| (pair[0], pair[1])).collect_vec()
+    order.as_chunks().0.iter().map(|&[one, other]| (one, other)).collect_vec()
 }
 
 fn in_a_ring(order: &[u16]) -> Vec<(u16, u16)> {

@@ -18,7 +18,7 @@ impl Index {
             Some(State::Copy(visible)) => Some((node, self.searchable(&local.stable, visible))),
             _ => None,
         });
-        rankings.collect_vec().iter().tuple_combinations().find_map(|((one, first), (other, second))| {
+        rankings.collect_vec().iter().array_combinations().find_map(|[(one, first), (other, second)]| {
             let (ahead, behind) = first.iter().zip(second).find(|(one, other)| one != other)?;
             (first.len() == second.len() && first.iter().all(|it| second.contains(it)))
                 .then(|| format!("{one} ranks {ahead} before {behind}, and {other} after it."))

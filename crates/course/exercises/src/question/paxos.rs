@@ -166,6 +166,7 @@ fn chosen_value_part(votes: &[Vote<'_>]) -> Part {
     let mut ballots = votes.chunk_by(|one, next| one.1 == next.1).filter(|same| same.len() >= need);
     let winner = ballots.find_map(|same| Some((same, same[0].1?)));
     let latest = votes.iter().rev().take(need).map(|vote| vote.1.map(|it| &it.value)).all_equal_value();
+    let is_open = winner.is_none() && matches!(latest, Ok(Some(_)));
 
     let (answer, reason) = match (winner, latest) {
         (Some((same, proposal)), _) => {
@@ -186,7 +187,7 @@ fn chosen_value_part(votes: &[Vote<'_>]) -> Part {
     };
     Part {
         reasons: vec![reason],
-        is_open: winner.is_none() && matches!(latest, Ok(Some(_))),
+        is_open,
         ..Part::one("chosen", "Is a value chosen?", ["yes", "no"], answer)
     }
 }

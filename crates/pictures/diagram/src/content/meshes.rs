@@ -30,5 +30,5 @@ pub(crate) fn inked_kinds(session: &dyn Session) -> Vec<&'static str> {
         alike.insert(id.node);
         kinds.extend((alike.len() >= 3).then_some(first.kind));
     }
-    kinds.chunks_exact(2).map(|pair| pair[0]).collect()
+    kinds.as_chunks().0.iter().map(|&[first, _]| first).collect()
 }

@@ -66,7 +66,7 @@ impl SplitVote {
                 && counts.keys().any(|&candidate| report.can_talk(*voter, candidate))
         };
         // Candidates that are cut off from each other have not competed for any vote.
-        let have_met = counts.keys().tuple_combinations().any(|(&one, &other)| report.can_talk(one, other));
+        let have_met = counts.keys().array_combinations().any(|[&one, &other]| report.can_talk(one, other));
         if counts.values().any(|&count| count >= needed) || !have_met || config.voters.iter().any(may_vote) {
             return;
         }

@@ -110,7 +110,7 @@ pub(super) fn safe_entries(servers: &[Server<Raft>]) -> Part {
 /// Asks whether these logs can occur together. The answer is yes if they come from a correct run, and no if two of them
 /// contradict each other, or if the latest leader cannot have won.
 pub(super) fn occurs(servers: &[Server<Raft>], is_correct_run: bool) -> Part {
-    let flaw = servers.iter().tuple_combinations().find_map(|(one, other)| contradiction(one, other));
+    let flaw = servers.iter().array_combinations().find_map(|[one, other]| contradiction(one, other));
     let flaw = flaw.or_else(|| lack_of_votes(servers));
     let part = Part::one(
         "occurs",

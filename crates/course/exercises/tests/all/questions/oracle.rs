@@ -132,7 +132,7 @@ fn raft_judgement(rows: &[Row]) -> Key {
 
     // Log Matching, and one first index for each term.
     let can_occur =
-        rows.iter().map(|row| &row.log.as_ref().unwrap().1).tuple_combinations().all(|(one, other)| {
+        rows.iter().map(|row| &row.log.as_ref().unwrap().1).array_combinations().all(|[one, other]| {
             one.iter().cartesian_product(other).filter(|(own, their)| own.epoch == their.epoch).all(
                 |(own, their)| {
                     let length = own.index.min(their.index) as usize;

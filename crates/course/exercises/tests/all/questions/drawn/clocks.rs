@@ -27,7 +27,7 @@ pub fn berkeley(task: &Task<'_>) -> String {
     }
 
     let limit = numbers(task.after("within"))[0];
-    let is_close = |group: &Vec<i64>| group.iter().tuple_combinations().all(|(a, b)| (a - b).abs() <= limit);
+    let is_close = |group: &Vec<i64>| group.iter().array_combinations().all(|[a, b]| (a - b).abs() <= limit);
     let groups = offsets.iter().map(|(_, offset)| *offset).powerset().filter(is_close);
     let [largest] = &groups.max_set_by_key(Vec::len)[..] else { panic!("two groups tie: {}", task.given) };
 

@@ -53,7 +53,7 @@ fn has_order(ops: &[Op<'_>], precedes: impl Fn(&Op<'_>, &Op<'_>) -> bool) -> boo
         })
     };
     let is_kept =
-        |order: &[&Op<'_>]| order.iter().tuple_combinations().all(|(one, later)| !precedes(later, one));
+        |order: &[&Op<'_>]| order.iter().array_combinations().all(|[one, later]| !precedes(later, one));
     ops.iter().permutations(ops.len()).any(|order| is_legal(&order) && is_kept(&order))
 }
 

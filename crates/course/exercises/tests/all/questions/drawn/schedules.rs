@@ -85,8 +85,8 @@ pub fn serial_orders(task: &Task<'_>) -> String {
         let place = |step: &Step<'_>| order.iter().position(|it| *it == step.transaction);
         steps
             .iter()
-            .tuple_combinations()
-            .all(|(one, later)| !conflict(one, later) || place(one) < place(later))
+            .array_combinations()
+            .all(|[one, later]| !conflict(one, later) || place(one) < place(later))
     };
 
     let orders = transactions.iter().copied().permutations(transactions.len()).filter(keeps_conflicts);
@@ -129,7 +129,7 @@ pub fn snapshot_isolation(task: &Task<'_>) -> String {
     let has_concurrent_writers = writes
         .collect_vec()
         .iter()
-        .tuple_combinations()
-        .any(|(one, later)| conflict(one, later) && schedule.start(later) < schedule.commit(one));
+        .array_combinations()
+        .any(|[one, later]| conflict(one, later) && schedule.start(later) < schedule.commit(one));
     yes_or_no(schedule.0.iter().all(reads_snapshot) && !has_concurrent_writers)
 }
