@@ -127,7 +127,7 @@ fn spans(points: &[Point]) -> Vec<Span> {
 
 /// Formats a call, such as `write x 1`.
 fn call(operation: &Operation) -> String {
-    let argument = Some(operation.asked.to_string()).filter(|_| !operation.asked.is_null());
+    let argument = (!operation.asked.is_null()).then_some(operation.asked.to_string());
     let words = [Some(operation.f.to_string()), operation.key.as_ref().map(ToString::to_string), argument];
     words.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }

@@ -230,7 +230,7 @@ fn all_params(scenario: &Scenario, entry: &ProtocolEntry) -> Map<String, Value> 
 
 /// Whether the scenario's network, clocks and node names survive being written as a text's first line and read back.
 pub(crate) fn is_all_written(scenario: &Scenario, entry: &ProtocolEntry) -> bool {
-    let program = Some(scenario).filter(|_| entry.is_program());
+    let program = entry.is_program().then_some(scenario);
     read(&write(scenario, entry), &[*entry], program).is_ok_and(|(_, read)| {
         read.network == scenario.network && read.clocks == scenario.clocks && read.names == scenario.names
     })
@@ -247,7 +247,7 @@ pub(crate) fn read_edited<'a>(
     let Some(base) = base.filter(is_edited).filter(|_| !example::is_named_in(line)) else {
         return Ok((entry, scenario));
     };
-    let program = Some(base).filter(|_| entry.is_program());
+    let program = entry.is_program().then_some(base);
     let Ok((_, written)) = read(&write(base, entry), &[*entry], program) else {
         return Ok((entry, scenario));
     };

@@ -83,7 +83,7 @@ fn a_change_of_the_load_stays_in_its_cone_and_takes_over_the_run_before_it() {
         let (old, end) = (run(&calm), Key::end_of(calm.until));
         for (step, percent) in (0..12).zip([0, 50, 900].into_iter().cycle()) {
             let mut edited = calm.clone();
-            let client = Some(NodeId::client(1)).filter(|_| step % 2 == 0);
+            let client = (step % 2 == 0).then_some(NodeId::client(1));
             edited
                 .push(Ns::ms(6_000 + 130 * step), Action::Load { percent, client, over: None, until: None });
             let new = run(&edited);

@@ -345,8 +345,7 @@ impl Answer<'_> {
     fn sentence(&self, operation: &Operation) -> String {
         let Operation { index, process, f, key, asked, told, outcome, .. } = operation;
         let process = self.history.processes.get(*process as usize).map_or("", |name| name);
-        let words =
-            [key.as_ref().map(ToString::to_string), Some(asked.to_string()).filter(|_| !asked.is_null())];
+        let words = [key.as_ref().map(ToString::to_string), (!asked.is_null()).then_some(asked.to_string())];
         let words: String = words.into_iter().flatten().map(|word| format!(" {word}")).collect();
         let result = match outcome {
             OpStatus::Ok if told == asked => "ok".to_owned(),

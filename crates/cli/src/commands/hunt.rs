@@ -2,7 +2,6 @@
 
 use std::io::{self, IsTerminal, Write};
 use std::path::Path;
-#[expect(clippy::disallowed_types, reason = "how long a hunt takes is no part of a run")]
 use std::time::{Duration, Instant};
 
 use lightcone_exercises::program::find_evidence;

@@ -152,7 +152,7 @@ fn containers(bytes: &[u8]) -> Vec<Vec<u8>> {
         return crate::slides::unzipped(bytes).into_values().map(String::into_bytes).collect();
     }
     if bytes.starts_with(b"\x89PNG") {
-        let reader = png::Decoder::new(bytes).read_info().unwrap();
+        let reader = png::Decoder::new(std::io::Cursor::new(bytes)).read_info().unwrap();
         let info = reader.info();
         let plain = info.uncompressed_latin1_text.iter().map(|chunk| chunk.text.clone());
         let compressed = info.compressed_latin1_text.iter().map(|chunk| chunk.get_text().unwrap());

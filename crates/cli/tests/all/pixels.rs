@@ -32,10 +32,10 @@ fn by_librsvg(svg: &str) -> Option<Vec<u8>> {
 }
 
 pub fn pixels(png: &[u8]) -> Vec<[u8; 4]> {
-    let mut decoder = png::Decoder::new(png);
+    let mut decoder = png::Decoder::new(std::io::Cursor::new(png));
     decoder.set_transformations(png::Transformations::ALPHA);
     let mut reader = decoder.read_info().unwrap();
-    let mut bytes = vec![0; reader.output_buffer_size()];
+    let mut bytes = vec![0; reader.output_buffer_size().unwrap()];
     assert_eq!(reader.next_frame(&mut bytes).unwrap().color_type, png::ColorType::Rgba);
     bytes.as_chunks().0.to_vec()
 }

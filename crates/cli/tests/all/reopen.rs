@@ -55,7 +55,7 @@ fn a_picture_opens_with_its_moves() {
     }
 
     let png = drawn("valid.png", MOVES, &["-"]);
-    let reader = png::Decoder::new(&png[..]).read_info().unwrap();
+    let reader = png::Decoder::new(std::io::Cursor::new(&png)).read_info().unwrap();
     assert_eq!(reader.info().uncompressed_latin1_text[0].text, link_in(&svg("valid.svg")));
 }
 

@@ -21,7 +21,7 @@ pub fn scene_document(step: &Step, scene: Scene) -> Document {
         ("focus", scene.view.focus.and_then(|focus| serde_json::to_value(focus).ok())),
         ("board", scene.is_board.then_some(Value::Bool(true))),
         ("headings", (scene.is_board && !scene.has_headings).then_some(Value::Bool(false))),
-        ("ink", Some(Value::from(ink.names())).filter(|_| ink != Ink::NONE)),
+        ("ink", (ink != Ink::NONE).then_some(Value::from(ink.names()))),
         (
             "unfolded",
             serde_json::to_value(&scene.view.unfolded).ok().filter(|_| !scene.view.unfolded.is_empty()),

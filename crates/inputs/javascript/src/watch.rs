@@ -88,7 +88,7 @@ impl Own {
 
         let (me, status) = (server.me, server.status);
         if property == ONE_LEADER && self.rules().settings.promises.contains(&property) {
-            let term = Some(status.epoch.unwrap_or(0)).filter(|_| status.role.eq_ignore_ascii_case("leader"));
+            let term = status.role.eq_ignore_ascii_case("leader").then_some(status.epoch.unwrap_or(0));
             let milestone = |term| Milestone {
                 property,
                 about: term,

@@ -139,7 +139,7 @@ impl Language<'_> {
         let starts: Vec<usize> = words.match_indices(' ').map(|(at, _)| at).take(3).collect();
         starts.into_iter().rev().find_map(|at| {
             let node = self.node(words[..at].trim_end_matches(':').to_ascii_lowercase().as_str())?;
-            Some((&words[at + 1..], node)).filter(|_| !self.takes_any_text())
+            (!self.takes_any_text()).then_some((&words[at + 1..], node))
         })
     }
 

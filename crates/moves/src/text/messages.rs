@@ -168,7 +168,7 @@ impl Language<'_> {
         let mut words = rest.split(' ').filter(|word| !FILLERS.contains(word)).peekable();
         messages.nth = words.next_if(|word| ordinal(word).is_some()).and_then(ordinal);
         messages.kind = Some(words.collect::<Vec<_>>().join(" ")).filter(|kind| !kind.is_empty());
-        Some(messages).filter(|_| !rest.is_empty() && !rest.contains(','))
+        (!rest.is_empty() && !rest.contains(',')).then_some(messages)
     }
 
     pub fn messages(self, messages: &Messages, actor: Option<NodeId>) -> String {

@@ -96,7 +96,7 @@ fn interrupt(
         return fail(&format!("the next event is {next:?}"));
     }
 
-    let typed = read_over(&text, all(), Some(&*scenario).filter(|_| entry.is_program()))
+    let typed = read_over(&text, all(), entry.is_program().then_some(&*scenario))
         .map_err(|bad| format!("{bad}\n{text}"))?;
     // A client that a replaced move has added stays in the run, idle.
     if (Scenario { workload: scenario.workload.clone(), ..typed }) != *scenario {

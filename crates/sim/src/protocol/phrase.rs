@@ -229,7 +229,7 @@ impl Phrase {
 
     /// The plural form of the verb; `None` if the title cannot take a plural subject.
     pub(crate) fn plural_verb(&self) -> Option<String> {
-        let verb = Some(self.verb.as_str()).filter(|_| !self.is_singular)?;
+        let verb = (!self.is_singular).then_some(self.verb.as_str())?;
         let adds_es = ["sses", "shes", "ches", "xes", "oes"].iter().any(|end| verb.ends_with(end));
         let plural = match verb {
             // In `is a candidate`, the noun would have to change too.

@@ -142,7 +142,7 @@ fn rest(session: &dyn Session, now: Key) -> Option<Key> {
         trace.event(id).is_some_and(|it| it.kind == EventKind::Timer) && !trace.sends(id).is_empty()
     };
     let is_at_rest = later.iter().any(hands_on) && session.pending(Key::end_of(trace.reached())).is_empty();
-    Some(trace.event(*later.last()?)?.key).filter(|_| is_at_rest)
+    is_at_rest.then_some(trace.event(*later.last()?)?.key)
 }
 
 /// The events that handle the messages which `step` sends, including the events in which those handlers continue after

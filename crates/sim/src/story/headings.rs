@@ -95,7 +95,7 @@ impl Story {
                 words::dated(session, at.at, &text)
             }
             _ => {
-                let event = Some(lead.event).filter(|_| !matches!(lead.kind, Kind::Stall { .. }));
+                let event = (!matches!(lead.kind, Kind::Stall { .. })).then_some(lead.event);
                 words::outcome_caption(session, &heading, at, event)
             }
         })

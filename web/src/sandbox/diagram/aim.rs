@@ -108,7 +108,7 @@ pub fn Call(CallProps { run, verb }: &CallProps) -> Html {
         let caller = caller.clone();
         let needs_server = !*is_chosen_by_client && scenario.nodes > 1;
         Callback::from(move |node: NodeId| match *caller {
-            _ if node.is_client() && needs_server => caller.set(Some(node).filter(|_| *caller != Some(node))),
+            _ if node.is_client() && needs_server => caller.set((*caller != Some(node)).then_some(node)),
             Some(client) if !node.is_client() => {
                 actions.pop.set(None);
                 actions.act(Intervention::Now(Action::Op { client, op: op.clone(), node: Some(node) }));

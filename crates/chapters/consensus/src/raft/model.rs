@@ -84,7 +84,7 @@ fn ask(context: Context<'_>) -> Result<Query, String> {
     let removed = (0..servers).rev().take(usize::from(removals)).map(NodeId::server);
     let removals = removed.map(|server| vec![format!("remove-server {server}")]);
     let ops: Vec<Vec<String>> = (1..=clients).map(calls).chain(removals).collect();
-    let narrowed = Some(narrowed::NARROWED).filter(|_| context.number("narrow") != Ok(0_u64));
+    let narrowed = (context.number("narrow") != Ok(0_u64)).then_some(narrowed::NARROWED);
     context.narrowed::<Raft>(params, context.number("nodes")?, &ops, narrowed)
 }
 

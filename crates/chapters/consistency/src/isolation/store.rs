@@ -243,7 +243,7 @@ impl Store {
         let began = self.open.get(&client).map_or(0, |open| open.snapshot);
         let snapshot = match how {
             ReadMode::LookingBack => Some(began.saturating_sub(params.behind)),
-            _ => Some(began).filter(|_| params.level == Level::SnapshotIsolation),
+            _ => (params.level == Level::SnapshotIsolation).then_some(began),
         };
         let written = self.written.get(key).map(Vec::as_slice).unwrap_or_default();
         let mut last = written.iter().rev().filter(|(by, _)| snapshot.is_none() || *by == client);
@@ -316,7 +316,7 @@ impl Store {
         });
         headlines::tell_abort(client, open.txn, &why, ctx);
 
-        self.end(params, client, &open, Some(outcome).filter(|_| tells), ctx);
+        self.end(params, client, &open, tells.then_some(outcome), ctx);
     }
 
     /// Cleans up after a commit or abort: sends the client the outcome `told`, if any, and wakes the requests that

@@ -50,7 +50,7 @@ impl Client {
         match event {
             Event::Op { id, op, at } => {
                 let any = NodeId::server(ctx.pick(ctx.server_count() as u64) as u16);
-                let at = at.filter(|node| !node.is_client()).or(Some(any).filter(|_| !params.stick));
+                let at = at.filter(|node| !node.is_client()).or((!params.stick).then_some(any));
                 if self.calls.current().is_some() {
                     ctx.note(|| format!("{me} queues this call until its previous one has ended."));
                 }

@@ -25,7 +25,7 @@ const NAMED_ITEMS: usize = 3;
 fn database(me: NodeId, local: &Local<SingleWriter>) -> Option<&Database> {
     match &local.state {
         Some(State::Client(client)) => client.database.as_ref(),
-        _ => Some(&local.stable.database).filter(|_| me == STORAGE),
+        _ => (me == STORAGE).then_some(&local.stable.database),
     }
 }
 
@@ -67,7 +67,7 @@ impl Explored for SingleWriter {
     }
 
     fn sometimes(&self, me: NodeId, local: &Local<SingleWriter>) -> Vec<&'static str> {
-        let record = Some(&local.stable).filter(|_| me == STORAGE);
+        let record = (me == STORAGE).then_some(&local.stable);
         let stored = record.filter(|record| record.database.t > 0).map(|_| STORED);
         let replaced = record.filter(|record| record.epoch > 1).map(|_| REPLACED);
         stored.into_iter().chain(replaced).collect_vec()

@@ -27,7 +27,7 @@ impl Sequential for Mutex {
 
     fn call(&self, f: &str, _: &Value, answer: Answer<'_>) -> Result<Option<bool>, String> {
         match f {
-            "acquire" | "release" => Ok(Some(f == "acquire").filter(|_| answer != Answer::Failed)),
+            "acquire" | "release" => Ok((answer != Answer::Failed).then_some(f == "acquire")),
             _ => Err(unknown(f, "`acquire` and `release`")),
         }
     }

@@ -103,7 +103,7 @@ pub fn history(data: Data, seed: u64) -> History {
         let at = history.times.len() as u32;
         if let Some(position) = open[client].take() {
             let operation = &mut history.operations[position];
-            operation.ended = Some(at).filter(|_| operation.outcome != OpStatus::Unknown);
+            operation.ended = (operation.outcome != OpStatus::Unknown).then_some(at);
         } else if history.operations.len() < count {
             let (f, asked) = call(data, &mut draw);
             let key = (!keys.is_empty()).then(|| keys[draw.random_range(0..keys.len())].into());
@@ -158,7 +158,7 @@ fn spoiled(data: Data, mut operation: Operation, draw: &mut SplitMix64) -> Opera
 
 pub fn value(seed: u64) -> Option<Value> {
     let mut draw = SplitMix64::seed_from_u64(seed);
-    Some(any(&mut draw, 0)).filter(|_| draw.random_bool(0.7))
+    draw.random_bool(0.7).then_some(any(&mut draw, 0))
 }
 
 fn any(draw: &mut SplitMix64, depth: u32) -> Value {
@@ -200,7 +200,7 @@ pub fn nonsense(seed: u64) -> History {
             told: any(&mut draw, 0),
             outcome: [OpStatus::Ok, OpStatus::Ok, OpStatus::Fail, OpStatus::Unknown][draw.random_range(0..4)],
             began: began.min(ended),
-            ended: Some(began.max(ended)).filter(|_| draw.random_bool(0.8)),
+            ended: draw.random_bool(0.8).then_some(began.max(ended)),
         });
     }
     history

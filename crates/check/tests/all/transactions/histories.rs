@@ -41,7 +41,7 @@ fn written(lines: &[&str], when: impl Fn(u32) -> (u32, u32)) -> History {
             told: if outcome == OpStatus::Ok { told.into() } else { Value::Null },
             outcome,
             began,
-            ended: Some(ended).filter(|_| outcome != OpStatus::Unknown),
+            ended: (outcome != OpStatus::Unknown).then_some(ended),
         });
     }
     history

@@ -1,7 +1,6 @@
 //! Reports search progress on standard error.
 
 use std::io::{self, IsTerminal, Write};
-#[expect(clippy::disallowed_types, reason = "how long an exploration takes is no part of a run")]
 use std::time::{Duration, Instant};
 
 use lightcone_explore::Report;

@@ -59,8 +59,8 @@ fn pair(spans: &[Span], group: &[usize], processes: &Processes, pairs: &mut Vec<
         } else {
             let first = *by_start.entry((span.lane, span.at, span.is_shared)).or_insert(index);
             let name = &spans[first].name;
-            Some(first)
-                .filter(|_| first != index && (*name == span.name || name.is_empty() || span.name.is_empty()))
+            (first != index && (*name == span.name || name.is_empty() || span.name.is_empty()))
+                .then_some(first)
         };
         match whole {
             Some(whole) => pairs.push((whole, index)),

@@ -66,7 +66,7 @@ pub fn write(record: &Record, store: &Path, page: Option<&str>) -> io::Result<Re
         (histories.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), files)
     });
     let files = histories.and(files)?;
-    let html = Some(store.join(HTML)).filter(|_| files.iter().any(|(name, _)| *name == HTML));
+    let html = files.iter().any(|(name, _)| *name == HTML).then_some(store.join(HTML));
     let text = summary::text(record, &judgement, story.as_ref(), store, &files);
     Ok(Report { text, exit_code: judgement.exit_code, html })
 }

@@ -171,7 +171,7 @@ pub(super) fn request(record: &Record, calls: &Calls, index: usize) -> String {
         // Omit the steps of a successful transaction, because its result lists them.
         "txn" if operation.outcome == OpStatus::Ok => None,
         "send" => Some(format!("{} to key {}", operation.asked[0][2], operation.asked[0][1])),
-        _ => Some(excerpt(&operation.asked.to_string())).filter(|_| !operation.asked.is_null()),
+        _ => (!operation.asked.is_null()).then_some(excerpt(&operation.asked.to_string())),
     };
     let key = operation.key.as_ref().map(|key| format!("key {key}"));
     let words = [call.is_final.then(|| "final".to_owned()), Some(call.f.to_owned()), key, argument];

@@ -94,6 +94,6 @@ fn indirect_arrow(
     };
     let (one, other) = (place(from)?, place(to)?);
     // Within a group that shares a lane there is nothing to draw.
-    let shaft = Some(Shaft { from: one, to: other }).filter(|_| one.across != other.across)?;
+    let shaft = (one.across != other.across).then_some(Shaft { from: one, to: other })?;
     Some(IndirectArrow { from, to, last, shaft, over: trace.event(to)?.key.instant() })
 }

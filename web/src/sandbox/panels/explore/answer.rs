@@ -108,7 +108,7 @@ pub fn Refusal(props: &RefusalProps) -> Html {
 fn suggested_search_row(outcome: &Outcome, offers: &Suggestions) -> Html {
     let suggestion = match outcome.over {
         _ if outcome.story.is_some() => None,
-        Over::Ended => Some(&offers.busier).filter(|_| outcome.is_idle()),
+        Over::Ended => outcome.is_idle().then_some(&offers.busier),
         Over::Full | Over::Stopped => offers.smaller.as_ref(),
     };
     suggestion_row(suggestion)

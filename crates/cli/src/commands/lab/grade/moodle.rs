@@ -106,7 +106,7 @@ pub(super) fn is_import_file(headings: &[String], rows: &[Vec<String>]) -> bool 
 /// Splits `Participant 12` into its word and its number.
 fn read_identifier(cell: &str) -> Option<(&str, u64)> {
     let word = cell.trim_end_matches(|c: char| c.is_ascii_digit());
-    Some((word, cell[word.len()..].parse().ok()?)).filter(|_| !word.is_empty())
+    (!word.is_empty()).then_some((word, cell[word.len()..].parse().ok()?))
 }
 
 /// Finds the grade column without relying on headings: it holds only numbers or blanks, and the next column (the
