@@ -88,6 +88,7 @@ fn a_deck_has_a_slide_for_each_heading_and_each_fault() {
     assert_eq!(warnings, "");
     assert!(slides.iter().all(|slide| slide.shows("log")), "{slides:?}");
     assert!(slides.last().unwrap().shows("crash"), "{slides:?}");
+    assert!(slides[6..].iter().all(|slide| slide.shows("Earlier:")), "each is drawn in rows: {slides:?}");
 }
 
 #[test]

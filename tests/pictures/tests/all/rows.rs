@@ -108,7 +108,7 @@ fn a_slide_keeps_the_evidence_of_a_violation_and_folds_the_moves_between() {
     let slide = lay(&*session, Size::Slide);
     let told = words(&slide.shapes(&*session, end(&*session)).0);
     assert!(["A wins term 1", "Meanwhile:", "is broken"].iter().all(|it| told.contains(it)), "{told}");
-    assert!(!slide.lacks_evidence() && lay(&*session, Size::Box(1280, 300)).lacks_evidence());
+    assert!(!slide.lacks_evidence() && lay(&*session, Size::Box(1280, 200)).lacks_evidence());
 }
 
 #[test]

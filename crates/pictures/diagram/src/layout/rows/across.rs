@@ -120,7 +120,8 @@ impl Across {
             true => (margin(room, gaps), least_gap(session, excerpt, &order), MAX_GAP),
             false => (MARGIN_ACROSS, if room > 0.0 { GAP_ACROSS.0 } else { GAP_ACROSS.1 }, GAP_ACROSS.2),
         };
-        let is_tight = is_down && steps.contains(&WALLED);
+        // Without a margin, a word that does not fit beside a wall has nowhere else to go.
+        let is_tight = margin == 0.0 && steps.contains(&WALLED);
         let least = if is_tight { least.max((2.0 * least + WALL) / WALLED) } else { least };
         let gap = ((room - margin) / gaps).min(most).max(least);
         let width = room.max(margin + gaps * gap);

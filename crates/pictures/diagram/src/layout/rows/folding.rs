@@ -1,5 +1,5 @@
 //! Decides in which order a picture gives up the sections of its story, if it cannot hold them all. A section is a move,
-//! or an episode of a move that matters.
+//! an episode of a move that matters, or a step of the last episode.
 
 use std::iter::successors;
 
@@ -8,6 +8,7 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::{self, Set};
 use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::trace::Trace;
 
 use super::Rows;
 use crate::content::cast::{events_between, key_of};
@@ -15,6 +16,8 @@ use crate::content::excerpt::{Span, borders, sections};
 
 /// A picture has at most so many sections.
 const MAX_SECTIONS: usize = 60;
+/// The last episode is cut into at most so many more.
+const MAX_STEPS: usize = 6;
 /// The number of messages by which the causes of the evidence are traced back.
 const MAX_CHAIN: usize = 8;
 
@@ -50,7 +53,9 @@ impl Folding {
         let old = outcomes.iter().rev().skip(MAX_SECTIONS).find(is_old);
         let whole = Span { after: old.map_or(rows.after, |it| it.end().max(rows.after)), end: rows.end };
         let moves = trace.moves_until(rows.end);
-        let last = outcomes.last().map(|it| it.first()).max(moves.last().map(|it| it.start()));
+        let last_fault = story.faults(rows.end).last().map(|&(at, _)| at).filter(|_| !trace.has_moves());
+        let last =
+            outcomes.last().map(|it| it.first()).max(moves.last().map(|it| it.start())).max(last_fault);
         let mut borders = borders(session, story, rows.ink, whole);
         borders.retain(|&at| Some(at) < last);
 
@@ -72,9 +77,11 @@ impl Folding {
         borders.retain(|&at| at >= before_news || starts.contains(&at) || claimed.contains(&move_of(at)));
         let has_outcome_after = |at: Key| {
             let later = outcomes.get(outcomes.partition_point(|it| it.end() <= at));
-            later.is_some_and(|it| move_of(it.end()) == move_of(at))
+            later.is_some_and(|it| move_of(it.end()) == move_of(at)) || Some(at) < last_fault
         };
         borders.retain(|&at| starts.contains(&at) || has_outcome_after(at));
+        let start = borders.last().copied().unwrap_or(whole.after);
+        borders.extend(outcomes.last().into_iter().flat_map(|&last| steps_of(trace, last, start)));
         let all: Vec<Span> = sections(whole, borders).collect();
 
         let claim = |index: usize, span: Span| match index {
@@ -121,6 +128,15 @@ impl Folding {
         let joined = spans.chunk_by(|one, next| one.end == next.after);
         joined.map(|all| Span { after: all[0].after, end: all[all.len() - 1].end }).collect()
     }
+}
+
+/// A few moments after `start` at which an episode can be cut, if it is too long for a picture of its own. Each is the
+/// sending of a message that leads to its outcome.
+fn steps_of(trace: &Trace, episode: Episode<'_>, start: Key) -> Vec<Key> {
+    let senders = episode.messages().filter_map(|id| trace.sender(id)).map(|id| key_of(trace, id));
+    let outcome = key_of(trace, episode.event());
+    let steps: Set<Key> = senders.filter(|&at| start < at && at < outcome).collect();
+    steps.iter().copied().step_by(steps.len().div_ceil(MAX_STEPS).max(1)).collect()
 }
 
 /// The events that show why the latest violation up to `end` is one.
