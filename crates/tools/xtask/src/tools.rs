@@ -30,6 +30,8 @@ struct Package {
     name: &'static str,
     version: String,
     opt_level: &'static str,
+    /// The features that it cannot do without.
+    features: &'static str,
 }
 
 pub fn wasm_test_runner(project: &Project) -> Result<PathBuf, Failure> {
@@ -40,7 +42,8 @@ pub fn wasm_test_runner(project: &Project) -> Result<PathBuf, Failure> {
 /// Returns a value for PATH that has Trunk, and the wasm-bindgen that Trunk would otherwise download.
 pub fn path_with_trunk(project: &Project) -> Result<OsString, Failure> {
     wasm_target()?;
-    let trunk = Package { name: "trunk", version: TRUNK_VERSION.to_owned(), opt_level: "0" };
+    let trunk =
+        Package { name: "trunk", version: TRUNK_VERSION.to_owned(), opt_level: "0", features: "rustls" };
     let programs =
         [trunk.program(project, "trunk")?, wasm_bindgen(project)?.program(project, "wasm-bindgen")?];
 
@@ -54,13 +57,14 @@ pub fn path_with_trunk(project: &Project) -> Result<OsString, Failure> {
 /// The package of wasm-bindgen's programs. Its version must exactly match that of the `wasm-bindgen` library in the
 /// lock file. It is built at `opt-level` 1, because unoptimised its programs are three times slower.
 fn wasm_bindgen(project: &Project) -> Result<Package, Failure> {
-    Ok(Package { name: "wasm-bindgen-cli", version: project.locked_version("wasm-bindgen")?, opt_level: "1" })
+    let version = project.locked_version("wasm-bindgen")?;
+    Ok(Package { name: "wasm-bindgen-cli", version, opt_level: "1", features: "" })
 }
 
 impl Package {
     /// Finds one of the package's programs in the right version, or installs the package.
     fn program(&self, project: &Project, program: &str) -> Result<PathBuf, Failure> {
-        let Package { name, version, opt_level } = self;
+        let Package { name, version, opt_level, features } = self;
         // One folder per version, because other checkouts may need other versions.
         let root = project.tools().join(format!("{name}-{version}"));
         let mut folders = std::iter::once(root.join("bin")).chain(command::path_folders());
@@ -72,7 +76,7 @@ impl Package {
         let build = project.target().join("tools");
         let mut install = command::cargo();
         // Overwrite any existing install, which failed the check above.
-        install.args(["install", "--locked", "--no-default-features", "--force"]);
+        install.args(["install", "--locked", "--no-default-features", "--features", features, "--force"]);
         install.arg("--root").arg(&root).arg(format!("{name}@{version}"));
         install.envs(QUICK_PROFILE).env("CARGO_PROFILE_RELEASE_OPT_LEVEL", opt_level);
         command::run(install.env("CARGO_TARGET_DIR", &build).current_dir(project.root()))?;
