@@ -6,6 +6,7 @@ import { readFile, stat } from "node:fs/promises";
 import { createServer } from "node:http";
 import { isIPv4, isIPv6 } from "node:net";
 import { extname, join, relative } from "node:path";
+import { unescape } from "node:querystring";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
@@ -44,13 +45,9 @@ const TYPES = {
  * @returns {string | undefined}
  */
 function placeOf(path) {
-  try {
-    const words = decodeURIComponent(path).split("/").filter(Boolean);
-    if (!path.startsWith("/") || words.some((word) => word.startsWith(".") || /[\\:\p{Cc}]/u.test(word))) return undefined;
-    return join(DIST, ...words);
-  } catch {
-    return undefined;
-  }
+  const words = unescape(path).split("/").filter(Boolean);
+  if (!path.startsWith("/") || words.some((word) => word.startsWith(".") || /[\\:\p{Cc}]/u.test(word))) return undefined;
+  return join(DIST, ...words);
 }
 
 /**
