@@ -140,9 +140,9 @@ impl Excerpt {
         let mut excerpt = Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() };
         excerpt.add_messages(session, view, &chosen, spans, end);
         sorted::sort_by_key(&mut excerpt.items, |(at, _)| *at);
-        spans.iter().for_each(|&span| excerpt.add_sentences(session, story, span));
+        spans.iter().for_each(|&span| excerpt.add_sentences(session, story, ink, span));
         spans.iter().for_each(|&span| excerpt.add_repeats(session, &chosen, span));
-        excerpt.add_notes(session, view, &chosen);
+        excerpt.add_notes(session, view, ink, &chosen);
         Excerpt { waits: chosen.waits, ..excerpt }
     }
 

@@ -11,6 +11,7 @@ use lightcone_sim::{Action, NodeId, Session};
 
 use super::marks::{Chosen, sections};
 use super::{Excerpt, Item, Note, Sentence, Span};
+use crate::base::ink::Ink;
 use crate::base::view::{Stamps, View};
 use crate::content::borders::timeouts;
 use crate::content::cast::{key_of, sent};
@@ -58,9 +59,11 @@ pub(super) fn folds(session: &dyn Session, story: &Story, spans: &[Span]) -> Vec
 }
 
 impl Excerpt {
-    pub(super) fn add_sentences(&mut self, session: &dyn Session, story: &Story, span: Span) {
+    pub(super) fn add_sentences(&mut self, session: &dyn Session, story: &Story, ink: Ink, span: Span) {
         let (trace, Span { after, end }) = (session.trace(), span);
-        for entry in session.scenario().script.iter().filter(|_| !trace.has_moves()) {
+        // The titles of moves name their faults and their changes of the load.
+        let has_titles = ink.has(Ink::MOVE_COLUMNS);
+        for entry in session.scenario().script.iter().filter(|_| !has_titles) {
             let at = Key::end_of(entry.at);
             if let (Action::Load { percent, .. }, true) = (&entry.action, span.has(at)) {
                 self.add_sentence(
@@ -69,8 +72,7 @@ impl Excerpt {
                 );
             }
         }
-        // The titles of moves name their faults.
-        for &(at, event) in story.faults(end).iter().filter(|(at, _)| *at > after && !trace.has_moves()) {
+        for &(at, event) in story.faults(end).iter().filter(|(at, _)| *at > after && !has_titles) {
             if let Some(detail) = link_change(session, event) {
                 self.add_sentence(at, Sentence { detail, ..Sentence::default() });
             }
@@ -112,7 +114,7 @@ impl Excerpt {
         }
     }
 
-    pub(super) fn add_notes(&mut self, session: &dyn Session, view: &View, chosen: &Chosen) {
+    pub(super) fn add_notes(&mut self, session: &dyn Session, view: &View, ink: Ink, chosen: &Chosen) {
         let trace = session.trace();
         let mut clocks = None;
         let outcomes = self.items.iter().filter_map(|(_, item)| match item {
@@ -142,7 +144,7 @@ impl Excerpt {
                 .into_iter()
                 .chain(cause)
                 .chain(own.filter(|it| !it.words.is_empty()).map(|it| ("label in-story", it.words.clone())))
-                .chain(self.call_words(session, id).map(|words| ("label client", words)))
+                .chain(self.call_words(session, ink, id).map(|words| ("label client", words)))
                 .chain(event_words::deletion(session, id).map(|words| ("fault-word", words)))
                 .chain(event_words::reading(session, id, true).filter(|_| has_effect))
                 .chain(pinned);
@@ -157,7 +159,7 @@ impl Excerpt {
     }
 
     /// The call that begins at an event, or the result that it returns, unless an arrow or a move's title says so.
-    fn call_words(&self, session: &dyn Session, id: EventId) -> Option<String> {
+    fn call_words(&self, session: &dyn Session, ink: Ink, id: EventId) -> Option<String> {
         let trace = session.trace();
         let calls = &trace.lane(id.node)?.ops;
         let call = calls[..calls.partition_point(|call| call.invoked <= id.index)].last()?;
@@ -165,7 +167,7 @@ impl Excerpt {
         let says = |id: MsgId, words: &str| self.messages.get(&id).is_some_and(|it| it.words.contains(words));
 
         if call.invoked == id.index {
-            let is_told = trace.has_moves() || sent(trace, id).any(|id| says(id, &request));
+            let is_told = ink.has(Ink::MOVE_COLUMNS) || sent(trace, id).any(|id| says(id, &request));
             return (!is_told).then_some(request);
         }
         let answer = answer.filter(|it| call.returned == Some(id.index) && it != "ok")?;

@@ -53,9 +53,9 @@ impl Folding {
         let old = outcomes.iter().rev().skip(MAX_SECTIONS).find(is_old);
         let whole = Span { after: old.map_or(rows.after, |it| it.end().max(rows.after)), end: rows.end };
         let moves = trace.moves_until(rows.end);
-        let last_fault = story.faults(rows.end).last().map(|&(at, _)| at).filter(|_| !trace.has_moves());
-        let last =
-            outcomes.last().map(|it| it.first()).max(moves.last().map(|it| it.start())).max(last_fault);
+        let faults = story.faults(rows.end);
+        let last = outcomes.last().map(|it| it.first()).max(moves.last().map(|it| it.start()));
+        let last = last.max(faults.last().map(|&(at, _)| at));
         let mut borders = borders(session, story, rows.ink, whole);
         borders.retain(|&at| Some(at) < last);
 
@@ -75,11 +75,12 @@ impl Folding {
         let claimed: Set<usize> =
             causes.iter().chain(&evidence).chain([&next]).map(|&at| move_of(at)).collect();
         borders.retain(|&at| at >= before_news || starts.contains(&at) || claimed.contains(&move_of(at)));
-        let has_outcome_after = |at: Key| {
-            let later = outcomes.get(outcomes.partition_point(|it| it.end() <= at));
-            later.is_some_and(|it| move_of(it.end()) == move_of(at)) || Some(at) < last_fault
+        let goes_on_after = |at: Key| {
+            let outcome = outcomes.get(outcomes.partition_point(|it| it.end() <= at)).map(|it| it.end());
+            let fault = faults.get(faults.partition_point(|&(own, _)| own <= at)).map(|&(own, _)| own);
+            outcome.into_iter().chain(fault).any(|later| move_of(later) == move_of(at))
         };
-        borders.retain(|&at| starts.contains(&at) || has_outcome_after(at));
+        borders.retain(|&at| starts.contains(&at) || goes_on_after(at));
         let start = borders.last().copied().unwrap_or(whole.after);
         borders.extend(outcomes.last().into_iter().flat_map(|&last| steps_of(trace, last, start)));
         let all: Vec<Span> = sections(whole, borders).collect();
