@@ -80,11 +80,11 @@
 //! | crash, partition, delay or call at a given time | [`Scenario::push`], with an [`Action`] |
 //! | crash between two sends or writes of one step | [`Action::CrashInside`] |
 //! | answer a call from a server | send its [`OpId`](ids::OpId) there and back, and call [`Ctx::reply`] at the client |
-//! | give the protocol parameters | a type with serde's derives as [`Protocol::Params`]. Set its fields in [`Scenario::params`]: `scenario.params.insert("retries".into(), 3.into())` |
+//! | give the protocol parameters | a type with `#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]` as [`Protocol::Params`]. Set its fields in [`Scenario::params`]: `scenario.params.insert("retries".into(), 3.into())` |
 //! | set latency, loss, clocks, a workload or the seed | the fields of [`Scenario`] |
 //! | read a node's state or disk | [`Run::state_at`], [`Run::disk_at`] |
 //! | read a call's result | [`Trace::ops`](trace::Trace::ops) of [`Run::trace`], and [`Run::asked`] |
-//! | check an invariant after every event | a [`Monitor`](monitor::Monitor) in [`Protocol::monitors`], and [`Trace::violations`](trace::Trace::violations) |
+//! | check an invariant after every event | a [`Monitor`](monitor::Monitor) in [`Protocol::monitors`], and [`Trace::violations`](trace::Trace::violations). To compare nodes, a monitor keeps what it last saw of each |
 //! | ask whether one event could have caused another | [`Trace::happens_before`](trace::Trace::happens_before) |
 //! | look at a run of any protocol | the trait [`Session`], which [`Run`] implements |
 //! | hand your protocol to the crates below | [`ProtocolEntry::of`] |

@@ -1,4 +1,4 @@
-//! The reader's preferences, persisted in local storage.
+//! The reader's preferences, persisted in local storage. They belong to the device, so forgetting a student keeps them.
 
 use std::rc::Rc;
 
