@@ -1,6 +1,7 @@
 //! The random runs as stories: soon after a fault, and at their last stop.
 
-use lightcone_diagram::{AUTO_STATE, Frame, Layout, Telling, View};
+use lightcone_diagram::{AUTO_STATE, Flow, Frame, Layout, Rows, Telling, View};
+use lightcone_labs::Room;
 use lightcone_sim::story::Story;
 
 use crate::runs::moments;
@@ -13,7 +14,11 @@ pub fn pictures(nth: usize, take: &mut dyn FnMut(Picture)) {
         let Some(&last) = story.main_beats().last().filter(|_| !story.is_empty()) else { continue };
 
         for (size, room) in SIZES {
-            let (view, space) = in_room(session, room);
+            let flow = Rows::usual_flow(session, &View::default());
+            let (view, space) = in_room(
+                session,
+                Room { flow: if flow == Flow::TopToBottom { flow } else { room.flow }, ..room },
+            );
             let view = View { state: Some(vec![AUTO_STATE.to_owned()]), ..view };
             for (when, now) in [("early", early), ("last", last)] {
                 let layout = Layout::story(None, session, &story, &Telling::at(now), &view, space);

@@ -64,11 +64,9 @@ pub(super) fn switch(actions: &Actions, picture: Picture, has_state: bool) -> Ht
         )
     };
 
-    // A phone has room only for the first word.
-    let (first, rest) = label.split_at(label.find(' ').unwrap_or(label.len()));
     html! {
         <div class="story-switches">
-            <button type="button" class="story-switch" aria-label={label} title={hint} {onclick}>{ first }<span>{ rest }</span></button>
+            <button type="button" class="story-switch" title={hint} {onclick}>{ label }</button>
             if is_states || is_story && has_state {
                 <button type="button" class="story-switch" aria-pressed={is_states.to_string()} title="Draw each node's state at every outcome"
                     onclick={actions.on_view_action(ViewAction::States(!is_states))}>{ "States" }</button>

@@ -16,7 +16,7 @@ pub const MAX_NODES: usize = 32;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Picture {
     Story,
-    /// The story's columns, with the nodes' states in place of messages.
+    /// The story's outcomes, with the nodes' states in place of messages.
     States,
     AllMessages,
     /// The messages that an author has put in focus.
@@ -46,7 +46,7 @@ impl Picture {
         !matches!(self, Picture::Other(_))
     }
 
-    /// The story to lay out at `now`, if the picture has columns.
+    /// The story to lay out at `now`, if the picture is one.
     pub fn telling(self, now: Key) -> Option<Telling> {
         let mut telling = Telling::at(now);
         telling.states = self == Picture::States;

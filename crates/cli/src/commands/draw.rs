@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use lightcone_diagram::{Focus, Selected, focus};
+use lightcone_diagram::{Flow, Focus, Selected, focus};
 use lightcone_formats::drawing::file::{with_attributes, without_ground};
 use lightcone_formats::export::Format;
 use lightcone_formats::link::Document;
@@ -278,6 +278,7 @@ pub(super) fn screen(simulation: &Simulation<'_>, picture: &Picture) -> Result<S
         }
         screen.selected = Some(Selected::Event(event));
     }
+    screen.runs_across = picture.flow.map_or(screen.runs_across, |flow| flow == Flow::LeftToRight);
     let drawing = &mut screen.picture;
     drawing.size = picture.size.or(picture.width.map(Size::Wide)).unwrap_or_default();
     drawing.theme = picture.theme;

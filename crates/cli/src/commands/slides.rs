@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 use std::rc::Rc;
 
-use lightcone_diagram::Flow;
+use lightcone_diagram::{Flow, Rows};
 use lightcone_formats::slides::{Deck, SIZE};
 use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_raster::{FONTS, Painter};
@@ -66,10 +66,11 @@ pub(super) fn draw(
     let simulation = Simulation::new(crate::source::open(registry, source, streams)?, budget)?;
     simulation.needs(500, 500, "draw it")?;
     let (run, screen) = (simulation.session.as_ref(), screen(&simulation, picture)?);
-    let maker = if picture.flow == Some(Flow::LeftToRight) { maker.across() } else { maker };
-    if picture.flow == Some(Flow::TopToBottom) && !maker.runs_down(run, &screen) {
+    let runs_down =
+        screen.story(run).is_some() && Rows::usual_flow(run, &screen.picture.view) == Flow::TopToBottom;
+    if picture.flow == Some(Flow::TopToBottom) && !runs_down {
         return Failure::bad(
-            "in a deck, time runs down only for a story of up to ten lanes, without states or a rule. Leave out --flow",
+            "in a deck, time runs down only for a story of up to ten lanes. Leave out --flow",
         );
     }
     let pace = if picture.frames { Pace::Steps } else { Pace::Highlights };

@@ -1,4 +1,4 @@
-use crate::common::{TempFile, lightcone, lightcone_reading, printed};
+use crate::common::{TempFile, drawn, lightcone, lightcone_reading, printed};
 
 #[test]
 fn a_picture_is_a_stand_alone_svg_file() {
@@ -152,14 +152,11 @@ fn slow_the_name_of_the_file_says_what_it_becomes() {
 
 #[test]
 fn a_picture_has_the_size_of_what_it_is_for() {
-    let draw = |more: &[&str]| printed(&[&["draw", "raft", "--until", "1s", "-o", "-"][..], more].concat());
+    let draw = |more: &[&str]| drawn(&[&["draw", "raft", "--until", "1s", "-o", "-"][..], more].concat());
     assert!(draw(&["--size", "slide"]).contains("width=\"1280\" height=\"720\""));
     assert!(draw(&["--size", "1920x1080"]).contains("width=\"1920\" height=\"1080\""));
     for (size, px) in [("column", 336.0), ("page", 624.0)] {
-        assert_eq!(
-            width(&crate::common::drawn(&["draw", "raft", "--until", "1s", "-o", "-", "--size", size])),
-            px
-        );
+        assert_eq!(width(&drawn(&["draw", "raft", "--until", "1s", "-o", "-", "--size", size])), px);
     }
     let part = draw(&["--from", "200ms", "--to", "400ms"]);
     assert!(width(&part) < width(&draw(&[])), "{}", width(&part));

@@ -30,7 +30,7 @@ fn moves_are_told_drawn_and_linked() {
     assert_eq!(output(&output(&text, &["scenario", "-"]), &["story", "-"]), story);
 
     let slide = output(&text, &["draw", "-", "--size", "slide", "-o", "-"]);
-    for words in [">E times out<", ">voted<", "x=1 is on a majority", ">y=2 is on a majority<"] {
+    for words in [">E times out<", ">voted<", ">Earlier: ", ">y=2 is on a majority,<"] {
         assert!(slide.contains(words), "{words}");
     }
     assert!(!slide.contains(">0.00"), "a move has no time");

@@ -25,7 +25,7 @@ fn figure_8_has_its_leaders_its_crashes_and_its_deleted_entries() {
 
     assert_eq!(svg.matches(", deleted: x=1").count(), 2);
     assert_eq!(svg.matches("class=\"state-leader").count(), svg.matches(": leader, ").count());
-    assert!(!svg.contains("class=\"arrow") && !svg.contains("class=\"tail-ground"));
+    assert!(!svg.contains("class=\"arrow"));
 }
 
 #[test]

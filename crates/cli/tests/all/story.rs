@@ -143,22 +143,26 @@ fn no_slide_is_titled_local_event() {
 
 #[test]
 fn the_slide_of_paxos_has_both_phases() {
-    let svg = printed(&["draw", "paxos", "--size", "slide", "-o", "-"]);
-    for label in [">prepare", ">promise", ">accept ", "chosen"] {
+    let svg = drawn(&["draw", "paxos", "--size", "slide", "-o", "-"]);
+    for label in [">prepare", ">promise", ">accept", "chosen"] {
         assert!(is_story(&svg) && svg.contains(label), "{label}");
     }
 }
 
 #[test]
 fn the_slide_of_a_long_run_counts_the_episodes_that_it_leaves_out() {
-    let svg = printed(&["draw", "raft", "--size", "slide", "-o", "-"]);
-    let later = story("raft").len() - svg.matches("class=\"episode-border").count();
-    assert!(svg.contains(&format!(">Not shown: {later} episodes after ")), "{later}");
+    let said = lightcone(&["draw", "raft", "--size", "slide", "-o", "-"]);
+    let later = story("raft").len() - said.out.matches("class=\"episode-title").count();
+    assert!(
+        said.err.contains(&format!("The slide leaves out {later} episodes after ")),
+        "{later}: {}",
+        said.err
+    );
 }
 
 #[test]
 fn the_slide_of_a_run_without_faults_ends_with_an_answer() {
-    let svg = printed(&["draw", "2pc", "--size", "slide", "-o", "-"]);
+    let svg = drawn(&["draw", "2pc", "--size", "slide", "-o", "-"]);
     assert!(svg.contains(">work t1") && svg.contains("committed t1"));
     assert_eq!(svg.contains(">work t2"), svg.contains("committed t2"));
 }

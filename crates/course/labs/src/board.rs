@@ -1,6 +1,6 @@
 //! Steps that ask for the board in place of a time axis.
 
-use lightcone_diagram::{Flow, Layout, NoBoard, Space, View};
+use lightcone_diagram::{Flow, Layout, NoBoard, Rows, Space, View};
 use lightcone_sim::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
@@ -38,15 +38,16 @@ impl Scene {
         headed.flat_map(|it| it.calls().map(|call| call.client).chain([it.event().node])).collect()
     }
 
-    /// The board at the playhead. `None` unless the scene asks for it.
+    /// The scene's board. `None` unless the scene asks for it.
     pub(crate) fn board(&self, room: Room) -> Result<Option<Layout>, NoBoard> {
         if !self.is_board {
             return Ok(None);
         }
 
-        let (view, space) = self.sized(room);
+        let flow =
+            if room.flow == Flow::TopToBottom { room.flow } else { Rows::usual_flow(&*self.run, &self.view) };
+        let (view, space) = self.sized(Room { flow, ..room });
         let story = Story::of(self.run.trace());
-        let whole = Layout::board(&*self.run, &story, &view, space, self.has_headings, self.ink_in_page())?;
-        Ok(whole.board_at(&*self.run, &story, self.playhead))
+        Layout::board(&*self.run, &story, &view, space, self.has_headings, self.ink_in_page()).map(Some)
     }
 }

@@ -17,7 +17,7 @@ pub(crate) use self::style::{Paint, Rgb, Style, StyleSheet};
 #[derive(Clone, Debug, PartialEq)]
 pub struct Drawing {
     /// Width and height in px.
-    pub(crate) size: (f64, f64),
+    pub size: (f64, f64),
     pub(crate) ground: Rgb,
     /// The alternative text.
     pub(crate) description: String,

@@ -21,8 +21,9 @@ impl Screen {
     pub(super) fn still_endings(&self, session: &dyn Session) -> Option<PictureLayout> {
         let endings = Endings::of(session, self.before.as_ref()?).ok()?;
         Some(self.still_in_place(session, &endings.sentence, endings.moments[1], |view, size| {
-            let BothEndings { scene, boards: [_, layout], unplaced, .. } =
-                BothEndings::draw(&endings, session, view, size);
+            let view = View { flow: self.flow_of_rows(session), ..view.clone() };
+            let BothEndings { scene, boards: [_, (layout, _)], unplaced, .. } =
+                BothEndings::draw(&endings, session, &view, size);
             (scene, layout, unplaced)
         }))
     }

@@ -15,8 +15,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_diagram::{
-    AUTO_STATE, Caption, Column, Flow, Frame, Geometry, LayerKind, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX,
-    Scene, Selected, Sheet, Theme, View, lit, overview, shapes, svg_on, svg_with_caption,
+    AUTO_STATE, Caption, Flow, Frame, Geometry, LayerKind, Layout, MIN_TEXT_PX, PRESENTER_TEXT_PX, Scene,
+    Selected, Sheet, Theme, View, lit, overview, shapes, svg_on, svg_with_caption,
 };
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -26,6 +26,7 @@ use lightcone_sim::story::Story;
 use lightcone_sim::{Ns, Session};
 use serde_json::{Map, Value};
 
+use self::rule::RuleRoom;
 use self::screen::Extras;
 pub use self::screen::{Screen, ink_of};
 pub use self::views::table;
@@ -157,11 +158,13 @@ impl Picture {
         let span = (self.from, self.to);
         let (layout, sheet) = match self.size.room() {
             room if view.focus.is_some() && !view.overview => {
-                let space = fit::frame(session, &view, room, self.size.width());
                 let story = screen.shows_board.then(|| Story::of(session.trace()));
                 let board = story.and_then(|it| {
+                    let view = View { flow: screen.flow_of_rows(session), ..view.clone() };
+                    let space = self.space_of_rows(session, &view);
                     Layout::board(session, &it, &view, space, screen.shows_headings, screen.ink).ok()
                 });
+                let space = fit::frame(session, &view, room, self.size.width());
                 let layout = board.unwrap_or_else(|| Layout::framed(session, &view, space, screen.ink));
                 let sheet = room.map(|(room, fills)| fit::sheet(&layout, span, room, fills));
                 (layout, sheet)
@@ -222,11 +225,6 @@ impl PictureLayout {
         (scene, sheet)
     }
 
-    /// The columns of a story. Any other picture has none.
-    pub fn columns(&self) -> &[Column] {
-        self.layout.columns()
-    }
-
     /// Whether a scene leaves out messages of its span that are no routine.
     pub fn has_left_out(&self) -> bool {
         self.layout.has_left_out()
@@ -269,23 +267,21 @@ impl PictureLayout {
         scene.layers.extend(self.layout.legend(&scene.layers, part, answer.as_ref()));
         let width = Sheet::of(&scene, part, None).size.0;
 
-        if let Some(length) = extras.rule_px {
-            // At the end of an episode, show the rule of the event that its heading describes. The last event may be
-            // only a later answer to a client.
-            let outcome = self.columns().iter().find(|column| column.end == now).and_then(|it| it.event);
-            let outcome = outcome.or(self.layout.outcome_at(now));
+        if let Some(room) = extras.rule {
+            // A story shows the rule of the event that its sentence describes, as the page does. The last event may be only a
+            // later answer to a client, or a message that is folded away.
+            let story = self.layout.is_story().then(|| Story::of(session.trace()));
+            let of_move = story.and_then(|story| Some(story.outcome_of_move(session, now)?.event()));
+            let outcome = of_move.or(self.layout.outcome_at(now));
             let card = Card::at(
                 session,
                 self.selected_event(session, now).or(outcome).or(session.trace().last_event(now)),
             );
             let card = card.filter(|card| !extras.hides_empty_rule || !card.excerpt().is_empty());
-            rule::append(&mut scene, card.as_ref(), length, view.text_px);
+            rule::append(&mut scene, card.as_ref(), room, view.text_px);
         }
         if let Some(answer) = answer {
             scene.append_sentence(&answer.sentence, view.text_px, width);
-        }
-        if let Some(foot) = &extras.foot {
-            story::append_foot(&mut scene, foot, view.text_px);
         }
         if let Some(sign) = &extras.sign {
             sign.append(&mut scene);
@@ -309,7 +305,7 @@ impl PictureLayout {
         let is_part = self.part != (0.0, self.layout.length()) && !self.layout.is_overview();
         // On a slide with pseudocode, the selection only decides which rule is shown. It is not drawn, because its
         // causal cones would crowd the narrow diagram.
-        let is_narrow = self.extras.rule_px.is_some() && self.layout.view().text_px >= slides::MIN_TEXT_PX;
+        let is_narrow = self.extras.rule.is_some() && self.layout.view().text_px >= slides::MIN_TEXT_PX;
         let selected = self.extras.selected.filter(|_| !is_narrow);
         Frame { window: is_part.then_some(self.part), selected, ..Frame::at(now) }
     }
@@ -332,10 +328,6 @@ impl PictureLayout {
         let frame = self.frame(now);
         let mut scene = if self.layout.is_overview() {
             overview(&self.layout, session, &frame).scene(&self.layout, session)
-        } else if self.layout.is_board()
-            && let Some(board) = self.layout.board_at(session, &Story::of(session.trace()), now)
-        {
-            board.scene(session, &frame)
         } else {
             self.layout.scene(session, &frame)
         };
@@ -392,7 +384,7 @@ impl PictureLayout {
         if !is_named {
             scene.heads.truncate(scene.names().len());
         }
-        scene.remarks()
+        scene.remarks().into_iter().chain(self.extras.omitted.clone()).collect()
     }
 
     /// Returns a warning if the smallest text is below 12 px, or below 14 pt on a slide.
@@ -416,8 +408,9 @@ impl PictureLayout {
         if let Some((scene, _)) = &self.extras.endings {
             return fit::scale((scene.width, scene.height), self.size());
         }
-        let part = (self.part.0, self.part.1 + self.extras.rule_px.unwrap_or(0.0));
-        self.sheet.map_or(1.0, |sheet| fit::scale(self.extent(part), sheet))
+        let ((width, height), rule) =
+            (self.extent(self.part), self.extras.rule.map_or((0.0, 0.0), RuleRoom::size));
+        self.sheet.map_or(1.0, |sheet| fit::scale((width + rule.0, height + rule.1), sheet))
     }
 
     /// The playhead positions for stepping through the visible part of the run.

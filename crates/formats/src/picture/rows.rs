@@ -1,6 +1,6 @@
-//! Lays out a run's story in rows, as a picture in which time runs down.
+//! Lays out a run's story in rows.
 
-use lightcone_diagram::{AUTO_STATE, Fit, Flow, Height, Layout, Rows, Selected};
+use lightcone_diagram::{AUTO_STATE, Fit, Flow, Height, Layout, Rows, Selected, Space, View};
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
@@ -12,13 +12,12 @@ use super::{Picture, PictureLayout, Screen, fit};
 const NATURAL_WIDTH_EM: f64 = 72.0;
 
 impl Screen {
-    /// Whether a single picture of this screen's story is drawn in rows. States, and a run as one node sees it, are not.
-    pub(super) fn runs_down(&self, session: &dyn Session) -> bool {
-        let view = self.picture.sized_view();
-        !self.shows_states
-            && session.trace().viewer().is_none()
-            && view.flow == Flow::TopToBottom
-            && Rows::can_run_down(session, &view)
+    /// The direction of time in this screen's story or board.
+    pub fn flow_of_rows(&self, session: &dyn Session) -> Flow {
+        match self.picture.sized_view() {
+            view if self.runs_across || view.flow == Flow::TopToBottom => view.flow,
+            view => Rows::usual_flow(session, &view),
+        }
     }
 
     /// Lays out the story of the moments after `after` and up to `end`. A picture of a fixed size folds moves away until the
@@ -38,19 +37,36 @@ impl Screen {
             Some((_, true)) => Height::Exactly,
         };
         let rows = Rows {
-            after,
             told: told.unwrap_or(end),
-            end,
             height,
             ink: self.ink,
             is_revealed: told.is_some(),
-            shows_states: self.shows_states,
+            shows_states: self.shows_states && self.question.is_none(),
+            failure: self.failure(session).map(|it| it.symptom).filter(|&at| at <= end),
+            ..Rows::of(after, end)
         };
-        self.lay_by(session, |picture| picture.lay_rows(session, story, rows, self.selected, known))
+        self.lay_by(session, |picture| {
+            picture.turned(self.flow_of_rows(session)).lay_rows(session, story, rows, self.selected, known)
+        })
     }
 }
 
 impl Picture {
+    pub(super) fn turned(&self, flow: Flow) -> Picture {
+        Picture { view: View { flow, ..self.view.clone() }, ..self.clone() }
+    }
+
+    /// The space for a story or a board in `view`.
+    pub(super) fn space_of_rows(&self, session: &dyn Session, view: &View) -> Space {
+        let room = self.size.room();
+        let space = fit::frame(session, view, room, self.size.width());
+        if room.is_some() || view.flow == Flow::LeftToRight {
+            return space;
+        }
+        let across_px = self.size.width().unwrap_or(NATURAL_WIDTH_EM * view.text_px);
+        Space { across_px, ..fit::frame(session, view, None, None) }
+    }
+
     fn lay_rows(
         &self,
         session: &dyn Session,
@@ -65,12 +81,7 @@ impl Picture {
             Selected::Message(id) => session.trace().sender(id),
         }));
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
-        let room = self.size.room();
-        let mut space = fit::frame(session, &view, room, None);
-        if room.is_none() && view.flow == Flow::TopToBottom {
-            space.across_px = self.size.width().unwrap_or(NATURAL_WIDTH_EM * view.text_px);
-        }
-
+        let (room, space) = (self.size.room(), self.space_of_rows(session, &view));
         let layout = Layout::rows(known.map(|it| &it.layout), session, story, rows, &view, space);
         let sheet = room.map(|(room, fills)| fit::sheet(&layout, (None, None), room, fills));
         PictureLayout {
@@ -88,6 +99,11 @@ impl PictureLayout {
     /// Whether a story in rows holds its news and their causes with room to spare, in type of the full size.
     pub fn is_roomy(&self) -> bool {
         self.layout.fit() == Some(Fit::Roomy) && self.text_px() >= self.layout.view().text_px - 0.01
+    }
+
+    /// The size of the diagram across its lanes, before any shrinking.
+    pub fn across(&self) -> f64 {
+        self.layout.across()
     }
 
     /// Whether a story in rows has had to fold away a part of the evidence of a violation, a failure or an answer.

@@ -1,5 +1,4 @@
-//! Draws a card with the pseudocode rule that an event followed. The card goes in the scene's tail, the area past the
-//! lanes' ends, after the nodes' state pictures.
+//! Draws a card with the pseudocode rule that an event followed. The card stands to the right of the picture, or below it.
 
 use std::rc::Rc;
 
@@ -12,8 +11,36 @@ use crate::slides::{MIN_TEXT_PX, wrapped};
 
 const MARGIN_PX: f64 = 12.0;
 
-/// Lengthens the scene's tail by `length` px, and draws the card there.
-pub(super) fn append(scene: &mut Scene, card: Option<&Card>, length: f64, text_px: f64) {
+/// The room for the card.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct RuleRoom {
+    /// Its height if it is below the picture, and otherwise its width.
+    pub px: f64,
+    pub is_below: bool,
+}
+
+impl RuleRoom {
+    /// The width and the height that the card adds to a picture.
+    pub fn size(self) -> (f64, f64) {
+        if self.is_below { (0.0, self.px) } else { (self.px, 0.0) }
+    }
+}
+
+/// Makes the scene larger, and draws the card there. Past the lanes' ends it joins the tail, after the state pictures.
+pub(super) fn append(scene: &mut Scene, card: Option<&Card>, room: RuleRoom, text_px: f64) {
+    let length = room.px;
+    let draw_in = |pen: &mut Pen, area| {
+        let largest = text_px.max(14.0).min(length / 18.0).floor();
+        card.into_iter().for_each(|card| draw(pen, card, area, text_px.min(MIN_TEXT_PX), largest));
+    };
+    if scene.flow == Flow::TopToBottom && !room.is_below {
+        let mut pen = Pen::default();
+        let height = scene.gutter + scene.height + scene.tail().map_or(0.0, |(_, px)| px);
+        draw_in(&mut pen, [scene.width, 0.0, length, height]);
+        scene.width += length;
+        return scene.heads.insert(0, Layer { name: "rule", chunk: 0, shapes: Rc::new(pen.0) });
+    }
+
     let (mut shapes, state_px) =
         scene.tail().map_or((Vec::new(), 0.0), |(tail, px)| (tail.shapes[1..].to_vec(), px));
     scene.heads.truncate(scene.names().len());
@@ -25,10 +52,7 @@ pub(super) fn append(scene: &mut Scene, card: Option<&Card>, length: f64, text_p
     // The size of a tail is read from its first shape, so draw the background first.
     pen.rect("tail-ground", place(scene.gutter, state_px + length));
     pen.0.append(&mut shapes);
-    if let Some(card) = card {
-        let largest = text_px.max(14.0).min(length / 18.0).floor();
-        draw(&mut pen, card, place(scene.gutter + state_px, length), text_px.min(MIN_TEXT_PX), largest);
-    }
+    draw_in(&mut pen, place(scene.gutter + state_px, length));
     scene.heads.push(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.0) });
 }
 

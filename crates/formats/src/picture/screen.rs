@@ -9,6 +9,7 @@ use lightcone_sim::story::Story;
 use lightcone_sim::{Action, Ns, Session, rules};
 use serde_json::{Map, Value};
 
+use super::rule::RuleRoom;
 use super::sign::{self, Sign};
 use super::{BadView, Picture, PictureLayout, Size, fit, views};
 use crate::evidence::Evidence;
@@ -18,9 +19,9 @@ use crate::text::exact_time;
 
 /// The size of a view other than the diagram, if none is asked for.
 const VIEW_PX: (f64, f64) = (960.0, 540.0);
-/// The space for the pseudocode card, measured along the time axis.
+/// The width of the pseudocode card, or its height if it stands below the diagram.
 const RULE_PX: f64 = 320.0;
-/// Replaces `RULE_PX` if the text is slide-sized and time runs left to right.
+/// Replaces `RULE_PX` if the text is slide-sized and the card stands beside the diagram.
 const SLIDE_RULE_PX: f64 = 380.0;
 /// The maximum number of message groups on a slide that shows all messages. A broadcast or a phase is one group.
 const SLIDE_GROUPS: usize = 9;
@@ -37,8 +38,10 @@ pub struct Screen {
     pub shows_sign: bool,
     /// Whether a single picture or a deck shows the run's [story](Screen::story), and not all messages.
     pub shows_story: bool,
-    /// Whether the story's columns show the nodes' states in place of messages.
+    /// Whether the story shows the nodes' states in place of messages.
     pub shows_states: bool,
+    /// Whether time runs across in a story or on a board too. Otherwise it runs down there, for up to ten lanes.
+    pub runs_across: bool,
     /// Whether the view's focus is drawn on the [board](lightcone_diagram::Layout::board), if it can be.
     pub shows_board: bool,
     /// Whether that board has headings.
@@ -67,8 +70,7 @@ pub(super) struct Extras {
     pub view: Option<(String, (f64, f64))>,
     /// A scene that replaces the diagram, such as the comparison of two endings, and the texts that did not fit in it.
     pub endings: Option<(Scene, Vec<String>)>,
-    /// The length reserved for the pseudocode card, in px of the scene.
-    pub rule_px: Option<f64>,
+    pub rule: Option<RuleRoom>,
     pub selected: Option<Selected>,
     pub question: Option<Question>,
     /// The screen that lays out each moment [as one node sees it](Screen::in_fog).
@@ -76,8 +78,8 @@ pub(super) struct Extras {
     pub is_slide: bool,
     pub hides_playhead: bool,
     pub hides_empty_rule: bool,
-    /// A line below the diagram.
-    pub foot: Option<String>,
+    /// A sentence for the author about the end of the run, if a slide leaves that out.
+    pub omitted: Option<String>,
     pub sign: Option<Sign>,
     /// The latest moment to draw: the end of a story or of a slide's span, or of the time range in a view without a time axis.
     pub latest: Option<Key>,
@@ -98,6 +100,7 @@ impl From<Picture> for Screen {
             shows_sign: true,
             shows_story: false,
             shows_states: false,
+            runs_across: false,
             shows_board: false,
             shows_headings: true,
             ink: Ink::NONE,
@@ -131,6 +134,7 @@ impl Screen {
         let flag = |name: &str| options.get(name).and_then(Value::as_bool);
         let shows_states = flag("states") == Some(true);
         Ok(Screen {
+            runs_across: options.contains_key("flow") && view.flow == Flow::LeftToRight,
             picture,
             view: text("as").to_owned(),
             shows_rule: flag("rule").unwrap_or(is_listed),
@@ -177,6 +181,12 @@ impl Screen {
             ("states", flag(is_story && self.shows_states)),
             (STORY_STAMPS, flag(is_story && view.stamps != Stamps::None)),
             ("rule", flag(self.shows_rule && session.simulation().pseudocode().is_some())),
+            (
+                "flow",
+                serde_json::to_value(view.flow)
+                    .ok()
+                    .filter(|_| self.runs_across && (is_story || self.shows_board)),
+            ),
             ("board", flag(self.shows_board)),
             ("headings", (!self.shows_headings).then_some(false.into())),
             ("sign", (!self.shows_sign).then_some(false.into())),
@@ -226,8 +236,9 @@ impl Screen {
         let is_down = is_diagram && (picture.view.flow == Flow::TopToBottom || picture.size == Size::Column);
         let is_large = picture.size == Size::Slide || picture.view.text_px >= slides::MIN_TEXT_PX;
         let length = if is_large && !is_down { SLIDE_RULE_PX } else { RULE_PX };
-        let rule_px = (self.shows_rule && session.simulation().pseudocode().is_some()).then_some(length);
-        let rule = rule_px.map_or((0.0, 0.0), |px| if is_down { (0.0, px) } else { (px, 0.0) });
+        let has_rule = self.shows_rule && session.simulation().pseudocode().is_some();
+        let card = has_rule.then_some(RuleRoom { px: length, is_below: is_down });
+        let rule = card.map_or((0.0, 0.0), RuleRoom::size);
         let end = picture.view.focus.as_ref().and_then(|focus| focus.to).unwrap_or(session.trace().reached());
         let answer = answer(session, self.question, self.asked_at.unwrap_or(Key::end_of(end)));
         if let Some(answer) = answer.as_ref().filter(|_| is_diagram) {
@@ -240,10 +251,9 @@ impl Screen {
         let failure = self.failure(session).inspect(|failure| failure.keep_in(&mut picture.view));
         let verdict = failure.filter(|it| Some(it.first_sign) <= self.asked_at).map(|it| it.sentence.clone());
         let is_slide = picture.size == Size::Slide && is_diagram;
-        let is_told = self.runs_down(session) && self.story(session).is_some();
         let violation = self
             .asked_at
-            .filter(|_| is_slide && !is_told)
+            .filter(|_| is_slide && self.story(session).is_none())
             .and_then(|now| sign::violation(session, &picture, now));
         let signs = violation.into_iter().chain(self.sign(session));
         let warning = verdict.or_else(|| signs.reduce(|one, next| format!("{one} {next}")));
@@ -262,7 +272,7 @@ impl Screen {
         }
         let mut laid = lay(&picture);
         let scale = if is_diagram { laid.scale() } else { 1.0 };
-        if rule_px.is_some() || answer.is_some() || !is_diagram {
+        if has_rule || answer.is_some() || !is_diagram {
             let (width, height) = if is_diagram { laid.size() } else { rest };
             let whole = (width + rule.0, height + rule.1 + sentence_px(picture.view.text_px, width));
             laid.sheet = Some(match room {
@@ -283,7 +293,7 @@ impl Screen {
         laid.extras = Extras {
             sign: sign.map(|sign| sign.scaled(scale)),
             view: (!is_diagram).then(|| (self.view.clone(), rest)),
-            rule_px: rule_px.map(|px| px * scale),
+            rule: card.map(|card| RuleRoom { px: card.px * scale, ..card }),
             selected: self.selected,
             question: self.question,
             fog: self.needs_fog(session).then(|| self.clone()),
@@ -311,9 +321,7 @@ impl Screen {
     fn single(&self, session: &dyn Session, now: Key) -> PictureLayout {
         let Picture { view, size, from, to, .. } = &self.picture;
         if let Some(story) = self.story(session) {
-            let mut laid = self.still_story(session, &story, now);
-            laid.extras.hides_playhead = *size == Size::Slide;
-            return laid;
+            return self.still_story(session, &story, now);
         }
 
         let is_whole = view.focus.is_none() && from.or(*to).is_none() && !view.overview && now.at > Ns::ZERO;

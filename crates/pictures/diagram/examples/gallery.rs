@@ -6,7 +6,9 @@ use std::error::Error;
 use std::path::Path;
 use std::{env, fs};
 
-use lightcone_diagram::{AUTO_STATE, Frame, Layout, Space, Telling, Theme, View, svg, svg_between};
+use lightcone_diagram::{
+    AUTO_STATE, Flow, Frame, Height, Layout, Rows, Space, Theme, View, svg, svg_between,
+};
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
@@ -59,8 +61,16 @@ fn pictures(session: &dyn Session, end: Key) -> [(&'static str, String); 2] {
     let space = Space { along_px: WIDTH, across_px: HEIGHT, px_per_s: Layout::natural_zoom(session) };
     let story = Story::of(session.trace());
     let now = story.main_beats().last().copied().unwrap_or(end);
-    let with_state = View { state: Some(vec![AUTO_STATE.to_owned()]), ..View::default() };
-    let board = Layout::story(None, session, &story, &Telling::at(now), &with_state, space);
+    let view = View { state: Some(vec![AUTO_STATE.to_owned()]), flow: Flow::TopToBottom, ..View::default() };
+    let rows = Rows { height: Height::Exactly, ..Rows::of(Key::START, now) };
+    let board = Layout::rows(
+        None,
+        session,
+        &story,
+        rows,
+        &view,
+        Space { along_px: HEIGHT, across_px: WIDTH, ..space },
+    );
 
     let first_screen = Frame { window: Some((0.0, WIDTH)), ..Frame::at(end) };
     let messages = Layout::new(session, &View::default(), space).scene(session, &first_screen);

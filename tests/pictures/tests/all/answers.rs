@@ -45,14 +45,12 @@ fn sweep_a_picture_has_the_sentence_the_words_of_each_lane_and_the_lit_messages(
             faults.extend(cut.map(|lane| format!("{name}, {flow}: “{}” is cut", lane.text)));
             lanes += answer.lanes.len();
 
-            let slid_off = laid.columns().first().filter(|it| it.fold == lightcone_diagram::Fold::Strip);
             for &id in &answer.messages {
                 let sent = trace.event(trace.sender(id).unwrap()).unwrap().key;
                 let is_lit = shapes(&scene)
                     .any(|it| it.class == "answer-way" && it.target == Some(Target::Message(id)));
                 let has_arrow = shapes(&scene).any(|it| it.target == Some(Target::Message(id)));
-                let is_folded = laid.lacks_evidence() && !has_arrow
-                    || slid_off.is_some_and(|_| sent < laid.columns()[1].first);
+                let is_folded = laid.lacks_evidence() && !has_arrow;
                 if !is_lit && sent <= last.end() && !is_folded {
                     faults.push(format!("{name}, {flow}: {id} is not lit"));
                 }

@@ -134,8 +134,7 @@ fn a_random_edit_is_in_the_picture_of_its_outcome() {
             let running = trace.nodes().iter().filter(|&node| trace.status(node, opening.playhead).is_some());
             let crash = running.choose(&mut dice).map(|node| (Action::Crash { node }, "crash"));
             let in_flight = trace.messages().filter(|(_, it)| it.sent.0 < now && now < it.fate.lost.0);
-            let loss =
-                in_flight.choose(&mut dice).map(|(message, _)| (Action::Drop { message }, "dropped: "));
+            let loss = in_flight.choose(&mut dice).map(|(message, _)| (Action::Drop { message }, "dropped:"));
 
             for (action, mark) in crash.into_iter().chain(loss) {
                 let (attempt, _) = attempt(&lab, index + 1, &[(now, action)]);

@@ -82,11 +82,11 @@ fn on_a_phone_a_deck_has_the_same_words_and_its_question_keeps_the_answer() {
 }
 
 #[test]
-fn on_a_phone_a_figure_that_would_shrink_stays_wide() {
+fn on_a_phone_a_figure_with_many_lanes_is_wider_than_the_screen() {
     const CROWDED: &str = "raft with 15 servers\ntitle: Fifteen servers\nA times out";
     let maker = SlideMaker::new(all(), Theme::Light, None).for_phone();
     let on_phone = maker.item(&lecture(CROWDED).items[0], None).expect("slides");
 
-    assert!(!on_phone[1].is_upright);
-    assert_eq!(svg(&on_phone[1]), svg(&slides(CROWDED)[1]));
+    let figure = on_phone[1].figure.as_ref().expect("a figure");
+    assert!(on_phone[1].is_upright && figure.size.0 > 390.0, "{}", figure.size.0);
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_diagram::{BothEndings, Geometry, Target, View, shapes};
+use lightcone_diagram::{BothEndings, Flow, View};
 use lightcone_formats::link::from_fragment;
 use lightcone_formats::picture::Screen;
 use lightcone_pictures::moments;
@@ -27,7 +27,8 @@ impl Edited {
         let patch = patch_between(after, before);
         let after = run(after);
         let endings = Endings::of(&*after, &patch).expect("both endings");
-        let picture = BothEndings::draw(&endings, &*after, &View::default(), PANE);
+        let picture =
+            BothEndings::draw(&endings, &*after, &View { flow: Flow::TopToBottom, ..View::default() }, PANE);
         Edited { after, endings, picture }
     }
 
@@ -47,11 +48,11 @@ impl Edited {
         Edited::with(link, record.sent.0 + Ns(1), Action::Drop { message })
     }
 
-    fn last_titles(&self) -> [&str; 2] {
+    fn last_outcomes(&self) -> [&str; 2] {
         self.picture
             .boards
             .each_ref()
-            .map(|board| board.columns().last().expect("a column").heading.title.as_str())
+            .map(|(board, end)| board.outcomes(*end).last().expect("an outcome").words)
     }
 }
 
@@ -63,22 +64,9 @@ fn scenario(link: &str) -> Scenario {
 fn a_lost_vote_ends_in_an_abort_and_not_in_the_stall_before_it() {
     let lost = Edited::dropping("#2pc?until=2s", "yes t1");
     assert_eq!(lost.endings.sentence, "Before: A commits t1. If C's yes t1 to A is lost: A aborts t1.");
-    assert_eq!(lost.last_titles(), ["A commits t1", "A aborts t1"]);
-    assert_eq!(Edited::dropping("#2pc?until=2s", "vote? t1").last_titles(), lost.last_titles());
-}
-
-#[test]
-fn the_tint_over_the_lanes_begins_at_the_outcome() {
-    let lost = Edited::dropping("#2pc?until=2s", "yes t1");
-    for board in &lost.picture.boards {
-        let column = board.columns().last().unwrap();
-        let (x, _) = board.event_at(column.event.unwrap()).unwrap();
-        assert!(x > column.from + 5.0);
-        let has_tint = shapes(&lost.picture.scene).any(|shape| {
-            shape.class == "episode-present"
-                && matches!(shape.geometry, Geometry::Rect { width, height, .. } if height > 100.0 && (width - (column.to - x)).abs() < 0.5)
-        });
-        assert!(has_tint);
+    for lost in [lost, Edited::dropping("#2pc?until=2s", "vote? t1")] {
+        let [before, after] = lost.last_outcomes();
+        assert!(before.starts_with("A commits t1") && after.starts_with("A aborts t1"), "{before}; {after}");
     }
 }
 
@@ -91,7 +79,7 @@ fn a_lost_acknowledgement_changes_no_outcome() {
 #[test]
 fn five_raft_servers_fit_twice_when_their_leader_crashes() {
     let crash = Edited::with("#raft?until=3s", Ns::ms(600), Action::Crash { node: NodeId::server(2) });
-    let title = crash.last_titles()[1];
+    let title = crash.last_outcomes()[1].split(" with ").next().unwrap();
     assert!(
         crash.endings.sentence.contains(&format!("If C crashes: {title}.")),
         "{}",
@@ -114,7 +102,7 @@ fn the_endings_go_past_suspicions_to_the_takeover() {
         after.push(Ns::ms(ms), Action::Crash { node: NodeId::server(2) });
         let crash = Edited::new(&before, &after);
         assert_eq!(crash.endings.sentence, expected);
-        assert_eq!(crash.last_titles()[1], "B becomes coordinator");
+        assert!(crash.last_outcomes()[1].starts_with("B becomes coordinator"));
     }
 }
 
@@ -148,7 +136,7 @@ fn results(session: &dyn Session, until: Ns) -> BTreeSet<String> {
 }
 
 #[test]
-fn sweep_common_marks_have_equal_places_and_the_sentence_agrees_with_both_runs() {
+fn sweep_the_lanes_have_one_order_and_the_sentence_agrees_with_both_runs() {
     let mut faults = Vec::new();
     for ((name, before, _), seed) in moments(4 * sample_step()).zip(0..) {
         let ops = lightcone_protocols::find(&before.scenario().protocol).unwrap().info.ops;
@@ -163,17 +151,11 @@ fn sweep_common_marks_have_equal_places_and_the_sentence_agrees_with_both_runs()
         let end = Key::end_of(edited.until);
         check(endings.before.hash(end) == before.hash(end), "the patch leads back");
 
-        let dots = shapes(&picture.scene).filter_map(|shape| match (shape.target?, &shape.geometry) {
-            (Target::Event(id), &Geometry::Circle { cx, .. }) if shape.class.starts_with("event") => {
-                Some((id, cx))
-            }
-            _ => None,
-        });
-        let is_common = |id| before.trace().event(id) == after.trace().event(id);
-        let dots: Vec<_> = dots.filter(|&(id, _)| is_common(id)).collect();
-        let are_aligned =
-            dots.iter().all(|one| dots.iter().all(|other| one.0 != other.0 || (one.1 - other.1).abs() < 0.5));
-        check(are_aligned, "common marks are aligned");
+        let [old, new] = picture.boards.each_ref().map(|(board, _)| board);
+        let mut lanes: Vec<_> =
+            after.trace().nodes().iter().filter_map(|it| old.lane_y(it).zip(new.lane_y(it))).collect();
+        lanes.sort_by(|one, other| one.0.total_cmp(&other.0));
+        check(lanes.is_sorted_by_key(|it| it.1), "the lanes have one order");
 
         for run in 0..2 {
             let story = &endings.stories[run];
@@ -186,10 +168,7 @@ fn sweep_common_marks_have_equal_places_and_the_sentence_agrees_with_both_runs()
             } else if let Some((_, rest)) = sentence.split_once(&format!("{}: ", endings.names[run])) {
                 let moment = endings.moments[run];
                 check(story.heading_at(sessions[run], moment).is_some(), "the story has the outcome");
-                check(
-                    picture.boards[run].columns().last().is_some_and(|it| it.end >= moment),
-                    "the board reaches it",
-                );
+                check(picture.boards[run].1 >= moment, "the board reaches it");
 
                 let others = endings.stories[1 - run].episodes(end);
                 let is_told =

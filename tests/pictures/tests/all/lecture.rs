@@ -1,89 +1,76 @@
 //! Runs that were improvised in a lecture, and what their boards must show.
 
+use lightcone_diagram::Selected;
 use lightcone_diagram::audit::illusions;
-use lightcone_diagram::{AUTO_STATE, Fold, Frame, Layout, Scene, Space, Telling, View, shapes};
+use lightcone_diagram::shapes;
 use lightcone_formats::link::from_fragment;
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
+use lightcone_sim::trace::FateKind;
 use lightcone_tests::run::run;
 
-struct Opened {
-    session: Box<dyn Session>,
-    now: Key,
-    layout: Layout,
-    scene: Scene,
+use crate::following::{DESK, Reader};
+use crate::moves::words;
+
+/// The run of a link, and its playhead.
+fn open(link: &str) -> (Box<dyn Session>, Key) {
+    let document = from_fragment(link.trim(), lightcone_protocols::all()).expect("a link");
+    (run(&document.scenario), document.playhead.unwrap_or(Key::end_of(document.scenario.until)))
 }
 
-impl Opened {
-    fn link(link: &str, text_px: f64) -> Opened {
-        let document = from_fragment(link.trim(), lightcone_protocols::all()).expect("a link");
-        let session = run(&document.scenario);
-        let now = document.playhead.unwrap_or(Key::end_of(document.scenario.until));
+fn saved(name: &str) -> (Box<dyn Session>, Key) {
+    open(&lightcone_test_data::input_text(&format!("boards/{name}.link")))
+}
 
-        let view = View { state: Some(vec![AUTO_STATE.to_owned()]), text_px, ..View::default() };
-        let space = Space { along_px: 1256.0, across_px: 510.0, px_per_s: 2_400.0 };
-        let layout =
-            Layout::story(None, &*session, &Story::of(session.trace()), &Telling::at(now), &view, space);
-        Opened { scene: layout.scene(&*session, &Frame::at(now)), session, now, layout }
-    }
+/// Asserts that an outcome has these words, and that all messages of its episode have arrows.
+fn assert_shown((session, now): &(Box<dyn Session>, Key), text_px: f64, wanted: &str) {
+    let Reader { layout, scene, .. } = Reader::new(None, &**session, *now, (DESK.0, DESK.1, text_px));
+    let outcome = layout.outcomes(*now).find(|it| it.words.contains(wanted));
+    let outcome = outcome.unwrap_or_else(|| panic!("no “{wanted}” in: {}", words(&scene)));
 
-    fn saved(name: &str, text_px: f64) -> Opened {
-        Opened::link(&lightcone_test_data::input_text(&format!("boards/{name}.link")), text_px)
-    }
-
-    /// Asserts that a column has these words in its heading, and that all messages of its episode have arrows.
-    fn shows(&self, words: &str) {
-        let columns = self.layout.columns();
-        let column =
-            columns.iter().find(|it| it.fold != Fold::Strip && it.heading.to_string().contains(words));
-        let column = column.unwrap_or_else(|| panic!("{words} in {columns:#?}"));
-
-        let story = Story::of(self.session.trace());
-        let episode = story.episodes(self.now).into_iter().find(|it| it.first() == column.first);
-        for id in episode.into_iter().flat_map(|episode| episode.messages()) {
-            assert!(
-                shapes(&self.scene).any(|it| it.key == id.to_string() && it.class.starts_with("arrow")),
-                "{words}: {id}"
-            );
-        }
+    let story = Story::of(session.trace());
+    let episode =
+        story.episodes(*now).into_iter().find(|it| it.first() == outcome.episode).expect("its episode");
+    for id in episode.messages() {
+        let mut arrows = shapes(&scene).filter(|it| it.class.starts_with("arrow"));
+        let is_stopped = session.trace().message(id).is_some_and(|it| it.fate.kind == FateKind::Cut);
+        let shares_arrow = is_stopped && layout.draws(session.trace(), Selected::Message(id));
+        assert!(shares_arrow || arrows.any(|it| it.key == id.to_string()), "{wanted}: {id}");
     }
 }
 
 #[test]
 fn both_writes_and_the_deletion_stay_also_in_large_type() {
     for text_px in [14.0, 18.0] {
-        let board = Opened::saved("raft-minority", text_px);
         for words in ["C cannot commit x=1", "x=2 is committed", "deletes x=1"] {
-            board.shows(words);
+            assert_shown(&saved("raft-minority"), text_px, words);
         }
     }
 }
 
 #[test]
 fn failed_elections_are_named_and_counted() {
-    for (name, words) in
-        [("raft-elections", "split vote: B 1, D 1, E 1"), ("raft-fast-clock", "A times out 41 times")]
-    {
-        let board = Opened::saved(name, 14.0);
-        board.shows(words);
-    }
+    assert_shown(&saved("raft-elections"), 14.0, "split vote: B 1, D 1, E 1");
+
+    let (session, now) = saved("raft-fast-clock");
+    let told = words(&Reader::new(None, &*session, now, DESK).scene);
+    assert!(told.contains("A times out 3 more times"), "{told}");
 }
 
 #[test]
 fn a_short_run_folds_no_message_and_no_node_seems_to_forward_one() {
-    for name in ["2pc-commit", "2pc-no", "lww"] {
-        let Opened { session, now, layout, scene } = Opened::saved(name, 14.0);
-        assert_eq!(layout.folded_messages(session.trace(), now), 0, "{name}");
+    for name in ["2pc-commit", "2pc-no", "lww", "floodmin"] {
+        let (session, now) = saved(name);
+        let Reader { layout, scene, .. } = Reader::new(None, &*session, now, DESK);
+        assert!(name == "floodmin" || layout.folded_messages(session.trace(), now) == 0, "{name}");
         assert_eq!(illusions(&scene), [], "{name}");
     }
-    assert_eq!(illusions(&Opened::saved("floodmin", 14.0).scene), []);
 }
 
 #[test]
-fn paxos_ends_with_its_ballots_in_sight_and_its_later_calls_in_one_column() {
-    let board = Opened::link("#paxos", 14.0);
-    for words in ["C rejects 1.A", "C prepares 1.C", "coffee is chosen", "more call"] {
-        board.shows(words);
+fn paxos_ends_with_its_ballots_in_the_picture() {
+    for words in ["C rejects 1.A", "C prepares 1.C", "coffee is chosen"] {
+        assert_shown(&open("#paxos"), 14.0, words);
     }
 }

@@ -1,7 +1,7 @@
 //! The pictures of the ready-made lessons.
 
 use lightcone_diagram::Ink;
-use lightcone_diagram::{Frame, Layout, Space, View, flaws, focus};
+use lightcone_diagram::{Flow, Frame, Layout, Space, View, flaws, focus};
 use lightcone_labs::lessons;
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
@@ -34,7 +34,16 @@ fn every_stop_fits_a_projector() {
                 ..View::default()
             };
             let layout = if lesson.is_board {
-                Layout::board(&*run, &story, &view, PROJECTOR, true, Ink::NONE)
+                let space =
+                    Space { along_px: PROJECTOR.across_px, across_px: PROJECTOR.along_px, ..PROJECTOR };
+                Layout::board(
+                    &*run,
+                    &story,
+                    &View { flow: Flow::TopToBottom, ..view },
+                    space,
+                    true,
+                    Ink::NONE,
+                )
             } else {
                 Ok(Layout::framed(&*run, &view, PROJECTOR, Ink::NONE))
             };

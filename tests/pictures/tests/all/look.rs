@@ -118,7 +118,7 @@ fn a_partition_is_named_before_its_end_and_the_healing_after_it() {
 }
 
 #[test]
-fn a_board_names_no_healing_while_a_cut_remains_and_tints_no_column_without_a_heading() {
+fn a_board_names_no_healing_while_a_cut_remains_and_tints_nothing() {
     let text = find("vr").unwrap().replace("from = \"980ms\"", "from = \"795ms\"\nboard = true");
     let text =
         text.replace(r#""got B#6 // C discards x=1""#, r#""call put x 1", "B#5", 'headline C "discards"'"#);

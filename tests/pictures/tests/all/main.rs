@@ -2,12 +2,12 @@
 
 mod answers;
 mod attempts;
-mod board;
 mod captions;
 mod clocks;
 mod demos;
 mod endings;
 mod fog;
+mod following;
 mod ink;
 mod lab_slides;
 mod lecture;

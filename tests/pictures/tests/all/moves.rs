@@ -1,6 +1,6 @@
 //! The last pictures of demos.
 
-use lightcone_diagram::{Focus, Frame, Geometry, Layout, Scene, Shape, Space, Telling, View, focus};
+use lightcone_diagram::{Flow, Focus, Frame, Geometry, Layout, Scene, Shape, Space, Telling, View, focus};
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
 use lightcone_sim::{Ns, Session};
@@ -18,10 +18,11 @@ pub fn end(session: &dyn Session) -> Key {
 pub fn board(session: &dyn Session, state: &[&str], has_states: bool) -> (Layout, Scene) {
     let view = View {
         text_px: 18.0,
+        flow: Flow::TopToBottom,
         state: Some(state.iter().map(ToString::to_string).collect()),
         ..View::default()
     };
-    let space = Space { along_px: 1_264.0, across_px: 570.0, px_per_s: Layout::natural_zoom(session) };
+    let space = Space { along_px: 570.0, across_px: 1_264.0, px_per_s: Layout::natural_zoom(session) };
     let mut telling = Telling::at(end(session));
     telling.states = has_states;
 

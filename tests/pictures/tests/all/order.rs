@@ -160,7 +160,8 @@ fn the_regions_cover_exactly_the_past_and_the_future() {
                 place(id.index).is_some_and(|own| others.all(|x| (x - own).abs() > 0.5))
             };
             let drawn = trace.order().iter().copied().filter(|&id| layout.draws(trace, Selected::Event(id)));
-            let dots: Vec<EventId> = drawn.filter(|&id| is_apart(id)).collect();
+            let is_shown = |id| !layout.is_story() || trace.event(id).is_some_and(|it| it.key <= now);
+            let dots: Vec<EventId> = drawn.filter(|&id| is_shown(id) && is_apart(id)).collect();
 
             for &a in (0..4).filter_map(|_| dots.choose(&mut random)) {
                 let frame = Frame {

@@ -20,7 +20,7 @@ use crate::rows::screen;
 const PHONE: Size = Size::Box(390, 700);
 
 /// The path and the text of each demo.
-fn demos() -> Vec<(String, String)> {
+pub fn demos() -> Vec<(String, String)> {
     let files =
         |folder: &Path| fs::read_dir(folder).into_iter().flatten().map(|file| file.expect("a file").path());
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/demos");
@@ -39,7 +39,7 @@ fn demos() -> Vec<(String, String)> {
 }
 
 /// Six moves for each protocol that has demos: a seeded mix of their moves and of faults.
-fn random_moves() -> Vec<String> {
+pub fn random_moves() -> Vec<String> {
     let faults =
         ["A crashes", "B crashes", "B restarts", "A is cut off", "the partition heals", "100 ms pass"];
     let demos = demos();
@@ -77,12 +77,16 @@ fn unnamed(session: &dyn Session, scene: &Scene) -> Vec<String> {
         .collect()
 }
 
+pub fn faults_of_scene(session: &dyn Session, scene: &Scene) -> Vec<String> {
+    let mut found = unnamed(session, scene);
+    found.extend(audit::view(scene, &[], 12.0).findings.iter().map(ToString::to_string));
+    found.extend(illusions(scene).iter().map(ToString::to_string));
+    found
+}
+
 fn faults_at(session: &dyn Session, layout: &PictureLayout, now: Key) -> Vec<String> {
-    let scene = layout.shapes(session, now).0;
-    let mut found = unnamed(session, &scene);
+    let mut found = faults_of_scene(session, &layout.shapes(session, now).0);
     found.extend(layout.unplaced(session, now).iter().map(|it| format!("“{it}” has no room")));
-    found.extend(audit::view(&scene, &[], 12.0).findings.iter().map(ToString::to_string));
-    found.extend(illusions(&scene).iter().map(ToString::to_string));
     found
 }
 
@@ -93,7 +97,7 @@ fn faults_of_pictures(session: &dyn Session) -> Vec<String> {
     let mut faults = Vec::new();
     for (size, flow) in down.into_iter().chain([(Size::Natural, Flow::LeftToRight)]) {
         let mut screen = screen(size);
-        screen.picture.view.flow = flow;
+        (screen.picture.view.flow, screen.runs_across) = (flow, flow == Flow::LeftToRight);
         let Some(story) = screen.story(session) else { continue };
         let layout = screen.lay_rows(session, &story, (Key::START, end(session)), None, None);
 

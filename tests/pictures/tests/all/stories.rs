@@ -2,36 +2,24 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_diagram::{Fold, Frame, Layout, Scene, Space, Target, Telling, View, shapes};
+use lightcone_diagram::Selected;
+use lightcone_diagram::{Scene, Target, shapes};
 use lightcone_pictures::moments;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
-use lightcone_sim::trace::Cause;
-use lightcone_sim::{Action, NodeId, Ns, Session};
+use lightcone_sim::trace::{FateKind, MessageRecord};
+use lightcone_sim::{Ns, Session};
 use lightcone_test_data::{is_sample, sample_step};
 use lightcone_tests::run::begin;
 
-const SPACE: Space = Space { along_px: 1256.0, across_px: 510.0, px_per_s: 2_400.0 };
-
-fn laid_out(session: &dyn Session, story: &Story, telling: Telling) -> Layout {
-    Layout::story(None, session, story, &telling, &View::default(), SPACE)
-}
+use crate::following::{DESK, Reader};
 
 fn arrows(scene: &Scene) -> BTreeSet<MsgId> {
     let shafts = shapes(scene).filter(|shape| shape.class.starts_with("arrow"));
     shafts
         .filter_map(|shape| if let Some(Target::Message(id)) = shape.target { Some(id) } else { None })
         .collect()
-}
-
-/// The number in the picture's corner.
-fn folded(scene: &Scene) -> usize {
-    let title =
-        shapes(scene).find(|shape| shape.class == "folded-count").and_then(|shape| shape.title.as_ref());
-    title.map_or(0, |title| {
-        title.replace(|letter: char| !letter.is_ascii_digit(), "").parse().expect("a number")
-    })
 }
 
 fn told(session: &dyn Session, now: Key) -> Vec<String> {
@@ -56,11 +44,20 @@ fn sweep_every_message_is_drawn_or_counted() {
         let trace = session.trace();
         let story = Story::of(trace);
         for now in story.main_beats().into_iter().take(6).chain([early, Key::end_of(trace.reached())]) {
-            let scene = laid_out(&*session, &story, Telling::at(now)).scene(&*session, &Frame::at(now));
+            let Reader { layout, scene, .. } = Reader::new(None, &*session, now, DESK);
             let sent: usize =
                 trace.order()[..trace.count_until(now)].iter().map(|&id| trace.sends(id).len()).sum();
             let drawn = arrows(&scene).iter().filter(|id| !id.is_copy()).count();
-            assert_eq!(drawn + folded(&scene), sent, "{name} at {now}");
+            // The messages that a wall stops together have one arrow.
+            let is_twin = |&(id, message): &(MsgId, &MessageRecord)| {
+                message.fate.kind == FateKind::Cut
+                    && !id.is_copy()
+                    && trace.sender(id).and_then(|it| trace.event(it)).is_some_and(|it| it.key <= now)
+                    && layout.draws(trace, Selected::Message(id))
+                    && !arrows(&scene).contains(&id)
+            };
+            let drawn = drawn + trace.messages().filter(is_twin).count();
+            assert_eq!(drawn + layout.folded_messages(trace, now), sent, "{name} at {now}");
         }
     }
 }
@@ -92,7 +89,7 @@ fn sweep_cutting_off_the_future_changes_no_episode() {
 }
 
 #[test]
-fn sweep_a_step_draws_its_message_passes_no_outcome_and_can_be_taken_back() {
+fn sweep_a_step_passes_no_outcome_and_can_be_taken_back() {
     for (name, session, early) in moments(3 * sample_step()) {
         let session = &*session;
         let trace = session.trace();
@@ -106,64 +103,6 @@ fn sweep_a_step_draws_its_message_passes_no_outcome_and_can_be_taken_back() {
         for (&before, &now) in steps.iter().zip(steps.iter().skip(1)) {
             assert_eq!(story.step_back(session, now), Some(before), "{name} at {now}");
             assert!(!stops.iter().any(|&stop| before < stop && stop < now), "{name} at {now}");
-
-            let event = trace.event(trace.last_event(now).unwrap()).unwrap();
-            if let Cause::Message(id) = event.cause
-                && event.key == now
-            {
-                let scene = laid_out(session, &story, Telling::at(now)).scene(session, &Frame::at(now));
-                assert!(arrows(&scene).contains(&id), "{name} at {now}");
-            }
         }
     }
-}
-
-#[test]
-fn sweep_every_episode_has_a_column_or_is_counted_and_a_click_unfolds_it() {
-    let mut unfolded = 0;
-    for (name, session, _) in moments(3 * sample_step()) {
-        let story = Story::of(session.trace());
-        let mut telling = Telling::at(Key::end_of(session.trace().reached()));
-        let layout = laid_out(&*session, &story, telling);
-        let counted: usize = layout.columns().iter().map(|column| column.episodes).sum();
-        assert_eq!(counted, story.episodes(telling.now).len(), "{name}");
-
-        for folded in
-            layout.columns().iter().filter(|column| column.fold != Fold::Open && column.episodes > 0)
-        {
-            telling.unfolded = Some(folded.first);
-            let layout = laid_out(&*session, &story, telling);
-            let column = layout.columns().iter().find(|column| column.first == folded.first).unwrap();
-            assert!(column.fold == Fold::Open && !column.heading.title.is_empty(), "{name}: {column:?}");
-            unfolded += 1;
-        }
-    }
-    assert!(is_sample() || unfolded > 50, "{unfolded}");
-}
-
-#[test]
-fn a_phase_in_which_all_tell_all_is_a_band_with_one_strong_quorum() {
-    let mut scenario = (lightcone_protocols::find("pbft").unwrap().scenario)(None);
-    scenario.workload.ops.clear();
-    let op = Action::Op { client: NodeId::client(0), op: "put x 1".to_owned(), node: None };
-    scenario.push(Ns::ms(1), op);
-    let mut session = (lightcone_protocols::find("pbft").unwrap().start)(scenario).unwrap();
-    session.run_until(Ns::ms(500), u64::MAX);
-
-    let story = Story::of(session.trace());
-    let episodes = story.episodes(Key::end_of(Ns::ms(500)));
-    assert_eq!(episodes.len(), 3, "pre-prepare, prepare and commit");
-    let now = episodes[2].end();
-    let scene = laid_out(&*session, &story, Telling::at(now)).scene(&*session, &Frame::at(now));
-    assert_eq!(shapes(&scene).filter(|shape| shape.class == "episode-mesh").count(), 2);
-
-    let strong =
-        shapes(&scene).filter(|shape| shape.class.starts_with("arrow") && !shape.class.contains("aside"));
-    let receivers = strong.filter_map(|shape| match shape.target {
-        Some(Target::Message(id)) if session.message(id)?.label.starts_with("commit") => {
-            Some(session.trace().message(id)?.to)
-        }
-        _ => None,
-    });
-    assert_eq!(receivers.collect::<BTreeSet<_>>(), BTreeSet::from([episodes[2].event().node]));
 }

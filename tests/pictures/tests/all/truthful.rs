@@ -2,21 +2,20 @@
 
 use lightcone_diagram::audit::{Illusion, illusions};
 use lightcone_diagram::palette::hue;
-use lightcone_diagram::{AUTO_STATE, Frame, Layout, Scene, Space, Telling, View, shapes};
+use lightcone_diagram::{Frame, Layout, Scene, Space, View, shapes};
 use lightcone_formats::link::quiet;
 use lightcone_labs::{Scenes, catalog, read};
 use lightcone_pictures::lab_pictures;
 use lightcone_sim::order::Key;
-use lightcone_sim::story::Story;
 use lightcone_sim::{Action, Ns, Session};
 use lightcone_tests::run::begin;
+
+use crate::following::{DESK, Reader};
 
 const SPACE: Space = Space { along_px: 1260.0, across_px: 480.0, px_per_s: 2_400.0 };
 
 fn story_at(session: &dyn Session, now: Key) -> Scene {
-    let view = View { state: Some(vec![AUTO_STATE.to_owned()]), ..View::default() };
-    let layout = Layout::story(None, session, &Story::of(session.trace()), &Telling::at(now), &view, SPACE);
-    layout.scene(session, &Frame::at(now))
+    Reader::new(None, session, now, DESK).scene
 }
 
 fn false_arrival(scene: &Scene) -> Option<Illusion> {

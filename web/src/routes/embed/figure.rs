@@ -1,14 +1,15 @@
 //! A static picture of a frame for printing, because off-screen frames are not drawn and printed ones are clipped.
 
 use lightcone_diagram::{
-    AUTO_STATE, Caption, Flow, Frame, Layout, Sheet, View, by_clocks, lit, svg_with_caption,
+    AUTO_STATE, Caption, Flow, Frame, Height, Layout, Rows, Sheet, View, by_clocks, lit, svg_with_caption,
 };
 use lightcone_sim::ask::Question;
+use lightcone_sim::order::Key;
 use lightcone_sim::rules;
 
 use crate::routes::embed::content::{is_narrow, text_px};
 use crate::sandbox::ask::answer;
-use crate::sandbox::diagram::plan::space;
+use crate::sandbox::diagram::plan::{for_rows, space};
 use crate::state::doc::OpenDocument;
 use crate::state::picture::Picture;
 use crate::state::view_state::ViewState;
@@ -73,20 +74,28 @@ pub fn figure(
     }
 
     let zoom = Layout::natural_zoom(&*session) * view_state.zoom.max(MIN_ZOOM);
-    let space = space(picture_size(frame_size, doc.is_story()), flow, zoom);
-    let layout = if let Some(mut telling) = Picture::of(doc, view_state).telling(doc.now) {
-        if let Some(failure) = view_state.failure_of(doc) {
-            failure.keep_in(&mut view);
-            telling.failure = Some(failure.symptom);
-        }
-        telling.ink = view_state.ink;
+    let size = picture_size(frame_size, doc.is_story());
+    let space = space(size, flow, zoom);
+    let rows = |view: &View| for_rows(&*session, view, view_state.turned, size);
+    let picture = Picture::of(doc, view_state);
+    let layout = if matches!(picture, Picture::Story | Picture::States) {
+        let failure = view_state.failure_of(doc).inspect(|failure| failure.keep_in(&mut view));
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
-        Layout::story(None, &*session, &doc.run.story(), &telling, &view, space)
+        let told = Rows {
+            height: Height::Exactly,
+            ink: view_state.ink,
+            shows_states: picture == Picture::States,
+            failure: failure.map(|it| it.symptom),
+            ..Rows::of(Key::START, doc.now)
+        };
+        let (view, space) = rows(&view);
+        Layout::rows(None, &*session, &doc.run.story(), told, &view, space)
     } else if view_state.board
+        && let (view, space) = rows(&view)
         && let Ok(board) =
             Layout::board(&*session, &doc.run.story(), &view, space, view_state.headings, view_state.ink)
     {
-        board.board_at(&*session, &doc.run.story(), doc.now)?
+        board
     } else {
         if events < SHORT_RUN {
             view.stretch = Layout::stretch(&*session, &view, space);

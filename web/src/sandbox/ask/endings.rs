@@ -15,13 +15,14 @@ use crate::base::hooks::store::{use_store, use_store_by};
 use crate::base::lazy::{self, Lazy};
 use crate::base::parts::pick_list::PickList;
 use crate::render::layer::Layer;
+use crate::sandbox::diagram::plan::for_rows;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::doc::{DocumentAction, OpenDocument};
 use crate::state::picture::MAX_NODES;
 use crate::state::run::is_same_run;
 use crate::state::view_state::{ViewAction, ViewState};
 
-/// The minimum font size when time runs from left to right.
+/// The minimum font size, except on a phone.
 const TEXT_PX: f64 = 14.0;
 
 /// A run may end right after the change, so the comparison goes at least this far beyond the playhead.
@@ -103,11 +104,11 @@ pub(super) fn verdict() -> Html {
 }
 
 pub fn boards(view_state: &ViewState, text_px: f64, is_narrow: bool) -> Html {
-    let is_down = if view_state.turned { view_state.view.flow == Flow::TopToBottom } else { is_narrow };
-    let view = if is_down {
-        View { flow: Flow::TopToBottom, text_px, ..view_state.view.clone() }
-    } else {
-        View { flow: Flow::LeftToRight, text_px: text_px.max(TEXT_PX), ..view_state.view.clone() }
+    let flow = if is_narrow && !view_state.turned { Flow::TopToBottom } else { view_state.view.flow };
+    let view = View {
+        flow,
+        text_px: if is_narrow { text_px } else { text_px.max(TEXT_PX) },
+        ..view_state.view.clone()
     };
     html! { <Lazy key="endings" part={ENDINGS.with(Part::Boards(Rc::new(view)))} /> }
 }
@@ -146,7 +147,9 @@ fn Boards(BoardsProps { view }: &BoardsProps) -> Html {
     use_effect_with(actions.doc.clone(), |doc| doc.dispatch(DocumentAction::Pause));
 
     let scene = endings.as_deref().ok().zip(size).map(|(endings, size)| {
-        BothEndings::draw(endings, &*actions.doc.get().run.session(), view, size).scene
+        let run = actions.doc.get().run.clone();
+        let (view, _) = for_rows(&*run.session(), view, actions.view_state.get().turned, size);
+        BothEndings::draw(endings, &*run.session(), &view, size).scene
     });
     pane("Both endings", node, scene)
 }

@@ -60,7 +60,8 @@ impl Actions {
         // An arrowhead or a lane may cover the event's dot that the reader aimed at, so prefer an event near the
         // pointer.
         let place = place(pane, f64::from(event.client_x()), f64::from(event.client_y()));
-        let near = place.and_then(|(x, y)| layout.nearest(&*self.doc.get().run.session(), x, y, NEAR));
+        let doc = self.doc.get();
+        let near = place.and_then(|place| layout.nearest(&*doc.run.session(), doc.now, place, NEAR));
         let ((Some(Target::Event(second)), _) | (_, &Click::Pick(Some(Pick::Event(second))))) = (near, click)
         else {
             return false;

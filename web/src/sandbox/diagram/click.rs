@@ -81,7 +81,13 @@ pub(crate) fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
 }
 
 /// Interprets a click from the mark under or near the pointer.
-pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &MouseEvent) -> Click {
+pub fn meaning(
+    session: &dyn Session,
+    now: Key,
+    layout: &Layout,
+    node: &NodeRef,
+    event: &MouseEvent,
+) -> Click {
     let trace = session.trace();
     let place = place(node, f64::from(event.client_x()), f64::from(event.client_y()));
     let target = target::under(event.target(), trace);
@@ -89,18 +95,18 @@ pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &M
         && let Some((x, y)) = place.filter(|_| !target::is_in_heads(event.target()))
     {
         // Event dots are small, so prefer a nearby one to the lane.
-        return match layout.nearest(session, x, y, NEAR / 2.0) {
+        return match layout.nearest(session, now, (x, y), NEAR / 2.0) {
             Some(Target::Event(event)) => Click::Pick(Some(Pick::Event(event))),
             _ => Click::Menu(id, Some(time_at(layout, (x, y)))),
         };
     }
     // The playhead's line is drawn over the event at the playhead, so give a click on the line to the nearest mark.
     if target == Some(Target::Now) {
-        let near = place.and_then(|(x, y)| layout.nearest(session, x, y, NEAR));
+        let near = place.and_then(|place| layout.nearest(session, now, place, NEAR));
         return near.and_then(|near| click_on(trace, near)).unwrap_or(Click::Nothing);
     }
     let click = target.and_then(|target| click_on(trace, target));
-    click.or_else(|| Some(near_miss(session, layout, place?))).unwrap_or(Click::Nothing)
+    click.or_else(|| Some(near_miss(session, now, layout, place?))).unwrap_or(Click::Nothing)
 }
 
 /// Interprets a click on a mark, regardless of the pointer's position.
@@ -126,12 +132,12 @@ pub(crate) fn click_on(trace: &Trace, target: Target) -> Option<Click> {
 }
 
 /// Assigns a click that missed every mark to a nearby mark, a lane or the time axis.
-fn near_miss(session: &dyn Session, layout: &Layout, (x, y): (f64, f64)) -> Click {
+fn near_miss(session: &dyn Session, now: Key, layout: &Layout, (x, y): (f64, f64)) -> Click {
     let (along, across) = match layout.view().flow {
         Flow::LeftToRight => (x, y),
         Flow::TopToBottom => (y, x),
     };
-    match layout.nearest(session, x, y, NEAR) {
+    match layout.nearest(session, now, (x, y), NEAR) {
         Some(Target::Event(id)) => return Click::Pick(Some(Pick::Event(id))),
         Some(Target::Message(id)) => return Click::Pick(Some(Pick::Message(id))),
         _ => {}

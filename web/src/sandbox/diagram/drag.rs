@@ -136,12 +136,6 @@ pub(crate) fn use_drag(node: &NodeRef, ground: DragContext) -> Drag {
     let moved = use_memo((), |()| Rc::new(Cell::new(false)));
     let moved = (*moved).clone();
     use_escape(&pull);
-    // A story's layout changes with the playhead, so a drag of the playhead keeps the axis on which it began.
-    let is_on_playhead = pull.is_some_and(|pull| pull.handle == Handle::Now);
-    let grabbed = use_memo(is_on_playhead, |&is_on| {
-        ground.plan.clone().filter(|plan| is_on && !plan.0.columns().is_empty())
-    });
-    let ground = DragContext { plan: (*grabbed).clone().or(ground.plan), ..ground };
 
     let onpointerdown = {
         let (pull, moved, node, ground) = (pull.setter(), moved.clone(), node.clone(), ground.clone());

@@ -251,8 +251,7 @@ fn propose_partition(pull: &Pull, layout: &Layout, scenario: &Scenario, now: Key
     // A story draws nothing beyond the playhead, so a partition that started later would be invisible. Start it at the
     // playhead instead.
     let (from, to) = ordered(snapped(layout, pull.from.along), snapped(layout, pull.to.along));
-    let is_now =
-        !Editing::of(scenario).has_times || !layout.columns().is_empty() && (is_line || from >= now.at);
+    let is_now = !Editing::of(scenario).has_times || layout.is_story() && (is_line || from >= now.at);
     let until = (is_long && !is_now).then_some(to);
     let ending = until.map_or("until it is healed".to_owned(), |to| format!("to {}", words::clock(to)));
     let start = if is_now { "from now".to_owned() } else { words::clock(from) };

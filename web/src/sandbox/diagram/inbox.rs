@@ -36,6 +36,9 @@ const TARGET_PX: f64 = 32.0;
 const FINGER_PX: f64 = 44.0;
 /// The most messages that one lane shows unfolded.
 const MAX_UNFOLDED_MESSAGES: usize = 8;
+/// The most buttons below a vertical lane, and the least distance between lanes that they need, in em.
+const MAX_UNFOLDED_BELOW: usize = 3;
+const MIN_CARD_WIDTH: f64 = 8.5;
 
 /// The context that tells a pane whether to show the waiting messages.
 #[derive(Clone, Copy, PartialEq)]
@@ -60,9 +63,14 @@ lazy::chunk! {
     };
 }
 
-/// The px that the two rows of buttons take if time runs down.
-pub(crate) fn rows_px(text_px: f64) -> f64 {
-    2.0 * (target_px() + text_px)
+/// The number of messages that a vertical lane shows unfolded. A phone's lanes are too close together for any.
+fn unfolded_below(layout: &Layout) -> usize {
+    if layout.lane_gap() >= MIN_CARD_WIDTH * layout.view().text_px { MAX_UNFOLDED_BELOW } else { 0 }
+}
+
+/// The px that the rows of buttons take if time runs down: those of a stack, and one for the timers.
+pub(crate) fn rows_px(layout: &Layout) -> f64 {
+    (unfolded_below(layout).max(1) + 1) as f64 * (target_px() + 4.0) + layout.view().text_px
 }
 
 /// Removes the arrows of held messages, since their buttons stand for them.
@@ -169,7 +177,8 @@ fn stacks<'a>(
     let session = doc.run.session();
     let text = layout.view().text_px;
     let row = ((target_px() + 4.0) / text).max(LINE_HEIGHT_EM + PADDING_EM);
-    let most = if layout.view().flow == Flow::LeftToRight { MAX_UNFOLDED_MESSAGES } else { 0 };
+    let is_down = layout.view().flow == Flow::TopToBottom;
+    let most = if is_down { unfolded_below(layout) } else { MAX_UNFOLDED_MESSAGES };
     let is_at_rest = messages.iter().all(|message| message.is_futile);
 
     let stack = |node: NodeId| {
@@ -182,11 +191,18 @@ fn stacks<'a>(
             is_at_rest
         };
         let lane = layout.lane_y(node)? / text;
-        let folded = messages.len().saturating_sub(most);
+        // Below a lane, the button of the folded messages takes the place of one.
+        let folded = (messages.len() + usize::from(is_down && messages.len() > most))
+            .saturating_sub(most)
+            .min(messages.len());
         (can_start || !messages.is_empty()).then_some(Stack { node, lane, top: 0.0, messages, folded, row })
     };
     let mut stacks: Vec<_> = doc.run.nodes().iter().filter_map(stack).collect();
     stacks.sort_by(|one, other| one.lane.total_cmp(&other.lane));
+    if is_down {
+        return stacks;
+    }
+
     let mut end = layout.across() / text;
     while let Some(crowded) = pack(&mut stacks, end) {
         stacks[crowded].folded = (stacks[crowded].folded + 1).max(2);
@@ -237,7 +253,7 @@ fn Inboxes(InboxesProps { doc, plan: Plan(layout) }: &InboxesProps) -> Html {
     let messages = use_memo((doc.run.clone(), doc.now), |_| messages(doc));
     let futile = messages.iter().filter(|message| message.is_futile).count();
     let text = layout.view().text_px;
-    let now = layout.x_of(doc.now.instant());
+    let now = layout.present_end(doc.now);
 
     let mut end = 0.0;
     let lane = |stack: Stack<'_>| {
@@ -266,10 +282,12 @@ fn Inboxes(InboxesProps { doc, plan: Plan(layout) }: &InboxesProps) -> Html {
     let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
     let onpointerdown = Callback::from(|event: PointerEvent| event.stop_propagation());
     let style = format!(
-        "font-size: {text}px; --heads: {}px; --now: {now}px; --tail: {}px; --target: {}px",
+        "font-size: {text}px; --heads: {}px; --now: {now}px; --tail: {}px; --target: {}px; --rows: {}px; --gap: {}px",
         layout.gutter().ceil(),
         layout.tail(),
-        target_px()
+        target_px(),
+        rows_px(layout),
+        layout.lane_gap()
     );
     html! {
         <div class="inboxes" ~style={style} role="group" aria-label="Waiting messages" oncontextmenu={onclick.clone()} {onclick} {onpointerdown}>
@@ -307,7 +325,8 @@ fn buttons(
         kinds.iter().map(|(kind, all)| format!("{} {kind}", all.len())).collect::<Vec<_>>().join(", ");
     let to = words::name(&doc.scenario, node);
     let summary = match flow {
-        Flow::TopToBottom => format!("{}…", folded.len()),
+        Flow::TopToBottom if shown.is_empty() => format!("{}…", folded.len()),
+        Flow::TopToBottom => format!("{} more…", folded.len()),
         _ if width(&format!("{kinds} to {to}"), 1.0) <= TEXT_WIDTH => format!("{kinds} to {to}…"),
         _ => format!("{} {} to {to}…", folded.len(), if shown.is_empty() { "messages" } else { "more" }),
     };
@@ -393,8 +412,17 @@ fn card(actions: &Actions, doc: &OpenDocument, message: &Message, onpoint: &Call
 /// The line from where a message was sent to where it waits.
 fn waiting_message_line(layout: &Layout, doc: &OpenDocument, message: &Message) -> Option<Html> {
     let (sender, sent) = (message.id.node, doc.run.session().trace().message(message.id)?.sent);
-    let (x, y) = (layout.x_on(sender, sent), layout.lane_y(sender)?);
-    let d = format!("M{x} {y}L{} {}", layout.x_of(doc.now.instant()) + 8.0, layout.lane_y(message.to)?);
+    let ends = [
+        (layout.x_on(sender, sent), layout.lane_y(sender)?),
+        (layout.present_end(doc.now) + 8.0, layout.lane_y(message.to)?),
+    ];
+    let [(x, y), (u, v)] =
+        ends.map(
+            |(along, across)| {
+                if layout.view().flow == Flow::LeftToRight { (along, across) } else { (across, along) }
+            },
+        );
+    let d = format!("M{x} {y}L{u} {v}");
     Some(html! { <path class={epoch::class_in(&*doc.run.session(), message.epoch)} {d} /> })
 }
 

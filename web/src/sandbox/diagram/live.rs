@@ -32,9 +32,9 @@ pub(crate) fn use_live(props: &PaneProps, view: View, size: Option<(f64, f64)>) 
     }
     let mut view = View { state: view.state.or_else(|| Some(vec![AUTO_STATE.to_owned()])), ..view };
     view.hide_future |= has_inboxes;
-    // Count only the servers in a story, because it hides unneeded clients and draws the other clients close together.
-    let lanes = if doc.is_story() { usize::from(doc.scenario.nodes) } else { nodes };
-    if view.flow == Flow::LeftToRight && size.is_some_and(|size| size.1 >= (lanes + 2) as f64 * LANE_PX) {
+    let has_room = size.is_some_and(|size| size.1 >= (nodes + 2) as f64 * LANE_PX);
+    let is_large = if doc.is_story() { !props.narrow } else { view.flow == Flow::LeftToRight && has_room };
+    if is_large {
         view.text_px = view.text_px.max(TEXT_PX);
     }
     view

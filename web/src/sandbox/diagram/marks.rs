@@ -253,7 +253,7 @@ fn Marks(props: &MarksProps) -> Html {
     let (node, id, flow, gutter) =
         (props.node.clone(), props.id.clone(), layout.view().flow, layout.pinned());
     // With time running left to right, a scene fills the viewport, so any scrolling would cut off one of its ends.
-    let is_scene = layout.window().is_some() && layout.columns().is_empty();
+    let is_scene = layout.window().is_some() && !layout.is_story();
     let holds_still = props.is_clicked || is_scene && flow == Flow::LeftToRight;
     html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} {holds_still} {onstep} /> }
 }

@@ -3,7 +3,6 @@
 pub mod aim;
 pub(crate) mod beside;
 pub(crate) mod click;
-mod columns;
 pub(crate) mod compared;
 pub(crate) mod drag;
 pub mod edges;
@@ -29,6 +28,7 @@ mod room;
 pub mod scene;
 pub(crate) mod scroll;
 pub mod span;
+mod story;
 pub mod tail;
 pub(crate) mod toolbar;
 pub(crate) mod zoom;

@@ -110,6 +110,8 @@ fn Over(props: &OverProps) -> Html {
         opens,
         steady: false,
         has_inboxes: false,
+        is_dragged: false,
+        answer: None,
     };
     let Viewport { window, edges, .. } =
         use_scroll(&node, plan.clone(), flow, playing, actions.view_state.clone());

@@ -2,7 +2,7 @@
 
 use gloo::timers::callback::Timeout;
 use lightcone_diagram::{Flow, Frame, Layout, Scene, Selected, Stamps, Target, View};
-use lightcone_sim::ask::Question;
+use lightcone_sim::ask::{Answer, Question};
 use lightcone_sim::causality::cone::Cone;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
@@ -20,7 +20,6 @@ use crate::sandbox::ask::order::Legend;
 use crate::sandbox::ask::use_answer;
 use crate::sandbox::diagram::beside::Lit;
 use crate::sandbox::diagram::click::{aimed, clicked, meaning};
-use crate::sandbox::diagram::columns::{is_on_folded_count, use_column_motion, use_columns, use_inspection};
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
 use crate::sandbox::diagram::fit::{is_far, use_fit, use_shown};
 use crate::sandbox::diagram::inbox::{HasInboxes, INBOX, Waiting, hide_held};
@@ -31,7 +30,8 @@ use crate::sandbox::diagram::overview::{OVERVIEW, OverviewProps};
 use crate::sandbox::diagram::plan::{self, use_plan, use_story_plan, use_stretch};
 use crate::sandbox::diagram::room::{Room, use_room};
 use crate::sandbox::diagram::scene::{Staged, use_motion, use_scene, zoomed};
-use crate::sandbox::diagram::scroll::{Playing, before_inboxes, use_in_sight, use_scroll, use_slide_aside};
+use crate::sandbox::diagram::scroll::{Playing, use_in_sight, use_scroll, use_slide_aside};
+use crate::sandbox::diagram::story::{buttons, is_on_folded_count, use_inspection, use_lane_motion};
 use crate::sandbox::diagram::tail::{Tail, TailProps};
 use crate::sandbox::diagram::toolbar::{Toolbar, toolbar};
 use crate::sandbox::find::{FIND, Find, field};
@@ -127,31 +127,27 @@ pub fn Pane(props: &PaneProps) -> Html {
     let answer = answer.as_ref().as_ref().filter(|_| !props.fixed && !overview);
     let view = answer.iter().fold(view, |view, answer| view.asking(answer, doc.run.session().trace()));
     let is_choosing = use_context::<HasInboxes>() == Some(HasInboxes(true)) && !props.fixed;
-    // Hide the waiting messages while *Why?* is answered, so that the answer gets their space and the board need not
-    // shrink.
+    // Hide the waiting messages while *Why?* is answered, so that the answer gets their space.
     let has_inboxes = is_choosing && !matches!(props.view_state.question, Some(Question::Why(_)));
 
     let picture = Picture::of(doc, &props.view_state);
-    let columns = use_columns(doc, picture, &props.view_state, failure.map(|it| it.symptom));
-    let is_story = columns.telling.is_some();
-    let story_space = space.map(|space| if has_inboxes { before_inboxes(space, &view) } else { space });
-    let story_plan = use_story_plan(
-        doc,
-        view.clone(),
-        columns.telling.zip(story_space),
-        props.steady,
-        props.view_state.question,
-    );
-    let board = plan::use_board_plan(
-        doc,
-        view.clone(),
-        space.filter(|_| props.view_state.board),
-        props.view_state.headings,
-        props.view_state.ink,
-    );
+    let mut telling = picture.telling(doc.now);
+    if let Some(telling) = &mut telling {
+        (telling.failure, telling.ink) = (failure.map(|it| it.symptom), props.view_state.ink);
+    }
+    let is_story = telling.is_some();
+    let is_board = props.view_state.board && view.focus.is_some();
+    let rows = size.filter(|_| is_story || is_board);
+    let rows = rows.map(|size| plan::for_rows(&*doc.run.session(), &view, props.view_state.turned, size));
+    let story_plan = use_story_plan(doc, telling.zip(rows.clone()), props.steady);
+    let board =
+        rows.filter(|_| is_board).map(|(rows, space)| (rows, zoomed(&view, space, props.view_state.zoom)));
+    let board = plan::use_board_plan(&doc.run, board, props.view_state.headings, props.view_state.ink);
     let story_plan = story_plan.or(board);
     let plan = use_plan(&doc.run, view.clone(), props.view_state.ink, space.filter(|_| story_plan.is_none()))
         .or(story_plan);
+    let flow = plan.as_ref().map_or(flow, |plan| plan.0.view().flow);
+    let has_rows = plan.as_ref().is_some_and(|plan| plan.0.is_story());
     use_inspection(props, plan.clone(), is_clicked);
     let is_offered = *use_memo(doc.number, |_| is_story) || !actions.config.arranges_views;
     let has_switch = is_offered && !props.fixed && picture != Picture::Scene && doc.can_be_story();
@@ -169,12 +165,14 @@ pub fn Pane(props: &PaneProps) -> Html {
         opens,
         steady,
         has_inboxes,
+        is_dragged: doc.playback.is_dragged,
+        answer: plan.as_ref().zip(answer).and_then(|(plan, answer)| span_of(&plan.0, answer)),
     };
     let viewport = use_scroll(&node, plan.clone(), flow, playing, actions.view_state.clone());
     let scroll = viewport.window;
     use_slide_aside(&node, plan.clone().filter(|_| is_story && (has_inboxes || !is_clicked)), playing);
     use_motion(&node, plan.clone(), doc.scenario.seed);
-    use_column_motion(&node, plan.clone(), doc);
+    use_lane_motion(&node, plan.clone(), doc);
     use_pointing(&node, &doc.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
     use_fit(doc, fits, size, &view, *natural, &actions);
     use_shown(&props.view_state, plan.as_ref(), &node, *natural * stretch, &actions);
@@ -205,7 +203,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 plan.as_ref().filter(|plan| !drag.has_moved() && !aimed(&actions, &plan.0, &node, &event))
             {
                 // Release the borrow of the session before acting: a borrowed session cannot be computed further.
-                let click = meaning(&*run.session(), &plan.0, &node, &event);
+                let click = meaning(&*run.session(), actions.doc.get().now, &plan.0, &node, &event);
                 match unfold_action(&plan.0, &click) {
                     Some(action) => actions.view_state.dispatch(action),
                     None if actions.ask_order_at(&plan.0, &node, &click, &event) => {}
@@ -228,10 +226,10 @@ pub fn Pane(props: &PaneProps) -> Html {
         })
     };
     let oncontextmenu = {
-        let (run, plan, node) = (doc.run.clone(), plan.clone(), node.clone());
+        let (run, now, plan, node) = (doc.run.clone(), doc.now, plan.clone(), node.clone());
         Callback::from(move |event: MouseEvent| {
             let Some(plan) = plan.as_ref() else { return };
-            let click = meaning(&*run.session(), &plan.0, &node, &event);
+            let click = meaning(&*run.session(), now, &plan.0, &node, &event);
             let click = match click {
                 Click::Pick(Some(Pick::Message(id))) => Click::Message(id),
                 Click::Menu(..) => click,
@@ -288,7 +286,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let found = found.and_then(|plan| Find::marks(plan, doc.run.clone(), &props.view_state.search, scroll));
     let found = found.map(|found| html! { <Lazy key="found" part={FIND.with(found)} /> }).unwrap_or_default();
     let scene = plan.as_ref().filter(|_| !overview).map(|plan| plan.0.scene(&*doc.run.session(), &frame));
-    let is_at_rest = !is_story && !doc.playback.playing && !fits && drag.pull().is_none();
+    let is_at_rest = !has_rows && !doc.playback.playing && !fits && drag.pull().is_none();
     let last = last_marks(doc.run.session().trace(), doc.now).filter(|_| is_at_rest);
     let last_texts = scene.as_ref().zip(last).map(|(scene, marks)| scene.text_spans(&marks));
     use_in_sight(&node, &viewport, plan.clone(), playing, last_texts.unwrap_or_default());
@@ -326,7 +324,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 html! { <Legend plan={plan.clone()} layers={scene.layers.clone()} answer={answer.cloned()} edges={viewport.edges.clone()} /> }
             });
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }{ legend }</> };
-            let is_whole = answer.is_some() || doc.run.nodes().len() <= MAX_NODES;
+            let is_whole = has_rows || answer.is_some() || doc.run.nodes().len() <= MAX_NODES;
             let drawn = scene.tail().filter(|_| is_whole).map(|(layer, _)| layer.clone());
             let tail = TailProps { plan: plan.clone(), run: doc.run.clone(), now: doc.now, drawn };
             let inboxes = has_inboxes.then(|| INBOX.with(Waiting::Lanes(doc.clone(), plan.clone())));
@@ -335,7 +333,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 &*session,
                 (&scene, viewport.edges),
                 (&drag, marks, tail),
-                columns.buttons(&plan.0),
+                buttons(&actions, &plan.0, doc.now, props.view_state.question),
                 inboxes,
             )
         }
@@ -352,10 +350,10 @@ pub fn Pane(props: &PaneProps) -> Html {
         html! { <Lazy part={MINIMAP.with(with)} /> }
     });
     html! {
-        <section class={classes!("pane", is_story.then_some("story"), view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
+        <section class={classes!("pane", is_story.then_some("story"), has_rows.then_some("rows"), view.is_live().then_some("live"), (view.stamps == Stamps::Vector).then_some("vectors"))} aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
             if !props.fixed { { tools } }
             { plan.as_ref().map(|plan| drag.words(&plan.0, &*doc.run.session(), &doc.scenario, doc.now)).unwrap_or_default() }
-            <div ref={&node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick} onwheel={columns.onwheel(plan.clone(), &node)}
+            <div ref={&node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
                 { stage }
@@ -463,6 +461,13 @@ fn use_glow(touched: Option<Touch>, traced: bool) -> Option<Cone> {
         }
     });
     touched.filter(|touch| traced || touch.count != *over).map(|touch| (*touch.cone).clone())
+}
+
+/// The stretch of the time axis that holds an answer's events.
+fn span_of(layout: &Layout, answer: &Answer) -> Option<(f64, f64)> {
+    let along = |(x, y)| if layout.view().flow == Flow::LeftToRight { x } else { y };
+    let places = answer.events.iter().filter_map(|&id| layout.event_at(id)).map(along);
+    places.map(|at| (at, at)).reduce(|all, (at, _)| (all.0.min(at), all.1.max(at)))
 }
 
 /// The last event, and the message or script entry that caused it.

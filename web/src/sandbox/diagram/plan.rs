@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Flow, Ink, Layout, Space, Telling, View};
-use lightcone_sim::ask::Question;
+use lightcone_diagram::{Flow, Ink, Layout, Rows, Space, Telling, View};
+use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
@@ -59,55 +59,60 @@ pub(crate) fn use_plan(run: &Run, view: View, ink: Ink, space: Option<Space>) ->
     (*plan).clone()
 }
 
-/// Lays out the view's focus as a board. The layout is computed once, and then revealed up to the playhead. `None` if a
-/// board cannot show the focus.
+/// The view and the space of a story or a board in a pane of this size. Time runs down in it, unless the reader has turned
+/// the diagram or the run has too many lanes.
+pub fn for_rows(session: &dyn Session, view: &View, is_turned: bool, size: (f64, f64)) -> (View, Space) {
+    let is_fixed = is_turned || view.flow == Flow::TopToBottom;
+    let flow = if is_fixed { view.flow } else { Rows::usual_flow(session, view) };
+    (View { flow, ..view.clone() }, space(size, flow, 1.0))
+}
+
+/// Lays out the view's focus as a board. `None` if a board cannot show the focus.
 #[hook]
 pub(crate) fn use_board_plan(
-    doc: &OpenDocument,
-    view: View,
-    space: Option<Space>,
+    run: &Run,
+    wanted: Option<(View, Space)>,
     has_headings: bool,
     ink: Ink,
 ) -> Option<Plan> {
-    let space = space.filter(|_| view.focus.is_some());
-    let whole = use_memo(space.map(|space| (doc.run.clone(), view, space, has_headings, ink)), |wanted| {
+    let wanted = wanted.map(|(view, space)| (run.clone(), view, space, has_headings, ink));
+    let plan = use_memo(wanted, |wanted| {
         let (run, view, space, has_headings, ink) = wanted.as_ref()?;
         Layout::board(&*run.session(), &run.story(), view, *space, *has_headings, *ink)
             .ok()
             .map(Rc::new)
             .map(Plan)
     });
-    let plan = use_memo(((*whole).clone(), doc.now), |(whole, now)| {
-        whole.as_ref()?.0.board_at(&*doc.run.session(), &doc.run.story(), *now).map(Rc::new).map(Plan)
-    });
     (*plan).clone()
 }
 
-/// Lays out the story up to the playhead. Each layout starts from the previous one, which the reader has seen. If the
-/// pane `is_steady`, a step back starts afresh instead, so that a step always looks the same. A layout made for *Why?*
-/// or *Which came first?* is not remembered, so the earlier board returns when the answer closes.
+/// The story that the reader has seen last, and what it was made from.
+struct Seen {
+    document: u32,
+    inputs: (Run, View, Space, Telling),
+    plan: Plan,
+}
+
+/// Lays out the story around the playhead. A step keeps the layout, as long as that reaches far enough. The next one
+/// continues it, unless the pane `is_steady`: a step must then look the same however the reader got there.
 #[hook]
 pub(crate) fn use_story_plan(
     doc: &OpenDocument,
-    view: View,
-    wanted: Option<(Telling, Space)>,
+    wanted: Option<(Telling, (View, Space))>,
     is_steady: bool,
-    question: Option<Question>,
 ) -> Option<Plan> {
-    let before = use_mut_ref(|| None::<(u32, Key, Plan)>);
-    let plan = use_memo((doc.run.clone(), view, wanted), |(run, view, wanted)| {
-        let (telling, space) = (*wanted)?;
-        let known = before
-            .borrow()
-            .clone()
-            .filter(|&(number, then, _)| number == doc.number && (then <= telling.now || !is_steady));
-        let known = known.as_ref().map(|(.., Plan(layout))| &**layout);
+    let seen = use_mut_ref(|| None::<Seen>);
+    let mut seen = seen.borrow_mut();
+    let (telling, (view, space)) = wanted?;
+    let mut timeless = telling;
+    timeless.now = Key::START;
+    let inputs = (doc.run.clone(), view, space, timeless);
 
-        let plan = Plan(Rc::new(Layout::story(known, &*run.session(), &run.story(), &telling, view, space)));
-        if !matches!(question, Some(Question::Why(_) | Question::Order(..))) {
-            before.replace(Some((doc.number, telling.now, plan.clone())));
-        }
-        Some(plan)
-    });
-    (*plan).clone()
+    let known = seen.as_ref().filter(|it| it.document == doc.number);
+    if let Some(known) = known.filter(|it| it.inputs == inputs && it.plan.0.tells(telling.now)) {
+        return Some(known.plan.clone());
+    }
+    let known = known.filter(|_| !is_steady).map(|it| &*it.plan.0);
+    let layout = Layout::story(known, &*doc.run.session(), &doc.run.story(), &telling, &inputs.1, space);
+    Some(seen.insert(Seen { document: doc.number, inputs, plan: Plan(Rc::new(layout)) }).plan.clone())
 }

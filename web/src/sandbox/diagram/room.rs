@@ -1,7 +1,7 @@
 //! Keeps the diagram still under the pointer when a click selects a mark.
 //!
 //! The selection opens a panel, which shrinks the pane. The pane keeps the layout for its former size until something
-//! else, such as the run or the playhead, changes. A story keeps its width for as long as the panel is open.
+//! else, such as the run or the playhead, changes.
 
 use gloo::utils::document_element;
 use lightcone_sim::order::Key;
@@ -65,8 +65,6 @@ pub(super) fn use_room(
         }
     });
     let size = before.borrow().as_ref().map(|before| before.size).or(measured);
-    let full = use_full_width(node, measured).filter(|_| doc.is_story());
-    let size = size.map(|(width, height)| (full.map_or(width, |full| full.max(width)), height));
     let is_clicked = pick.is_some() && *clicked.borrow() == pick;
     // The measured size lags a frame behind the opening panel too.
     let at_pick = use_memo(pick, |_| (measured, picture.clone()));
@@ -85,20 +83,6 @@ pub(super) fn use_room(
         }
     });
     Room { size, is_clicked, shrunk, onpick }
-}
-
-/// The pane's width before the panels opened, unless the window has changed since.
-#[hook]
-fn use_full_width(node: &NodeRef, measured: Option<Size>) -> Option<f64> {
-    let full = use_mut_ref(|| None::<(f64, i32)>);
-    *use_memo(measured, |&measured| {
-        let pane = node.cast::<Element>()?;
-        let whole = pane.closest(".main").ok()??.client_width();
-        if pane.closest(".no-side").ok()?.is_some() {
-            full.replace(Some((measured?.0, whole)));
-        }
-        full.borrow().filter(|&(_, then)| then == whole).map(|(width, _)| width)
-    })
 }
 
 fn size_of(element: &Element) -> Size {

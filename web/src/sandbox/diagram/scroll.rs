@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use lightcone_diagram::{Flow, Layout, Space, View};
+use lightcone_diagram::{Flow, Layout};
 use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
 use wasm_bindgen::JsCast;
@@ -14,9 +14,12 @@ use yew::prelude::*;
 use crate::base::hooks::latest::use_latest;
 use crate::base::hooks::layout::use_layout_effect;
 use crate::base::hooks::measure::use_size;
+use crate::base::hooks::media::{STILL, matches};
 use crate::base::store::Store;
 use crate::render::layer::Edges;
 use crate::sandbox::diagram::inbox::rows_px;
+use crate::sandbox::diagram::scene::stretch_from;
+use crate::sandbox::diagram::story::MOTION_MS;
 use crate::sandbox::diagram::zoom::use_zoom;
 use crate::state::shown::Plan;
 use crate::state::view_state::ViewState;
@@ -38,6 +41,9 @@ const START_MARGIN_PX: f64 = 12.0;
 const TEXT_MARGIN_PX: f64 = 6.0;
 /// Half the width of the playhead's time label, in text heights. This margin keeps the label clear of the lane heads.
 const TIME_LABEL_HALF_WIDTH: f64 = 3.2;
+
+/// The space around what a story keeps in sight, in text heights.
+const STORY_MARGIN: f64 = 1.0;
 
 /// The space after the playhead for the buttons of *Choose the next message*, in text heights.
 const INBOX_WIDTH: f64 = 15.4;
@@ -83,6 +89,9 @@ pub struct Playing {
     pub steady: bool,
     /// Whether the buttons of waiting messages are shown after the playhead.
     pub has_inboxes: bool,
+    pub is_dragged: bool,
+    /// The stretch of the time axis that holds the events of an open answer.
+    pub answer: Option<(f64, f64)>,
 }
 
 pub struct Viewport {
@@ -113,7 +122,7 @@ pub(crate) fn use_scroll(
     // Predict a new layout's scroll position, to avoid first drawing it at the old one.
     let ahead = plan.as_ref().and_then(|plan| {
         // A story is short enough to be drawn whole.
-        if !plan.0.columns().is_empty() {
+        if plan.0.is_story() {
             return Some(padded_viewport(0.0, plan.0.length()));
         }
         let known = before.borrow();
@@ -183,7 +192,8 @@ pub(crate) fn use_slide_aside(node: &NodeRef, story: Option<Plan>, playing: Play
     let node = node.clone();
     use_layout_effect(size, move |_| {
         if let Some((element, plan)) = node.cast().zip(story) {
-            follow(&element, plan.0.view().flow, &plan, plan.0.x_of(playing.now.instant()), playing);
+            let whole = room(&element, plan.0.view().flow, plan.0.pinned());
+            scroll_to(&element, plan.0.view().flow, story_offset(&plan, playing, whole));
         }
     });
 }
@@ -268,6 +278,9 @@ fn scroll_for(
     playing: Playing,
 ) {
     let (flow, is_new) = (plan.0.view().flow, before != Some(plan));
+    if plan.0.is_story() {
+        return scroll_story(element, anchor, (before, plan), playing);
+    }
     // Zooming past the limit produces no new layout and leaves a stale zoom centre, so drop it.
     anchor.pointed = anchor.pointed.filter(|_| is_new || anchor.held);
     let x = plan.0.x_of(playing.now.instant());
@@ -304,6 +317,44 @@ fn scroll_for(
     anchor.room = whole;
 }
 
+/// Scrolls a story so that its present is the last thing in sight. While the playhead is dragged, the picture holds still
+/// for as long as that is in sight.
+fn scroll_story(
+    element: &Element,
+    anchor: &mut Anchor,
+    (before, plan): (Option<&Plan>, &Plan),
+    playing: Playing,
+) {
+    let (flow, x) = (plan.0.view().flow, plan.0.x_of(playing.now.instant()));
+    let (whole, old) = (room(element, flow, plan.0.pinned()), offset(element, flow));
+    let end = plan.0.present_end(playing.now);
+    extend_scroll_range(
+        element,
+        &plan.0,
+        if playing.has_inboxes { end + waiting_room(plan, whole) } else { 0.0 },
+    );
+    if !playing.is_dragged || !(old..old + whole).contains(&x) {
+        scroll_to(element, flow, story_offset(plan, playing, whole));
+    }
+
+    let offset = offset(element, flow);
+    if before.is_some_and(|it| it.0.is_story())
+        && (1.0..whole).contains(&(offset - old).abs())
+        && !matches(STILL)
+    {
+        stretch_from(element, flow, (1.0, offset - old), 1.0, MOTION_MS);
+    }
+    *anchor = Anchor { offset, now: x - offset, room: whole, ..Anchor::default() };
+}
+
+/// The scroll offset at which a story shows its present with as much of the past as fits, or else an answer's events.
+fn story_offset(plan: &Plan, playing: Playing, room: f64) -> f64 {
+    let margin = STORY_MARGIN * plan.0.view().text_px;
+    let after = if playing.has_inboxes { waiting_room(plan, room) } else { margin };
+    let present = plan.0.present_end(playing.now) + after - room;
+    playing.answer.map_or(present, |(from, to)| present.min((from - margin).max(to + margin - room)))
+}
+
 /// Whether the viewport contains the playhead's position that the anchor has recorded.
 fn sees_playhead(element: &Element, anchor: &Anchor, layout: &Layout) -> bool {
     let flow = layout.view().flow;
@@ -312,18 +363,17 @@ fn sees_playhead(element: &Element, anchor: &Anchor, layout: &Layout) -> bool {
 }
 
 /// The px that waiting messages take along the time axis.
-fn waiting_px(view: &View) -> f64 {
-    if view.flow == Flow::LeftToRight { INBOX_WIDTH * view.text_px } else { rows_px(view.text_px) }
+fn waiting_px(layout: &Layout) -> f64 {
+    if layout.view().flow == Flow::LeftToRight {
+        INBOX_WIDTH * layout.view().text_px
+    } else {
+        rows_px(layout)
+    }
 }
 
 /// The px to keep free after the playhead for waiting messages, in a viewport of length `room`.
 fn waiting_room(plan: &Plan, room: f64) -> f64 {
-    waiting_px(plan.0.view()).min(room * 0.5)
-}
-
-/// Shortens a story's space, to leave room for waiting messages.
-pub(crate) fn before_inboxes(space: Space, view: &View) -> Space {
-    Space { along_px: space.along_px - waiting_px(view).min(space.along_px * 0.4), ..space }
+    waiting_px(&plan.0).min(room * 0.5)
 }
 
 /// Lets the diagram scroll until `end` is in sight, even if the run ends before it.
@@ -346,10 +396,6 @@ fn kept_at(
     (is_new, first): (bool, bool),
     room: f64,
 ) -> Option<f64> {
-    // A story keeps its scroll offset, which `use_slide_aside` may have set.
-    if !plan.0.columns().is_empty() && !first && !playing.steady {
-        return None;
-    }
     if let Some((from, to)) = plan.0.window().filter(|_| anchor.pointed.is_none()) {
         if is_new {
             return Some(from);

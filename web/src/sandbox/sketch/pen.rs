@@ -8,6 +8,7 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::{document, window};
 use lightcone_diagram::{Flow, Layout, Target};
+use lightcone_sim::order::Key;
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::{NodeId, Ns};
 use lightcone_sketch::{Point, Time, Tool};
@@ -80,7 +81,7 @@ impl DrawingArea<'_> {
     fn mark(&self, place: (f64, f64)) -> Option<(Point, Point)> {
         let (session, (x, y)) = (self.props.run.session(), self.in_body(place));
         let point = |node: NodeId, at: Ns| Point { time: Time::of(at), lane: usize::from(node.number()) };
-        match self.layout.nearest(&*session, x, y, NEAR)? {
+        match self.layout.nearest(&*session, Key::end_of(Ns::NEVER), (x, y), NEAR)? {
             Target::Event(id) => {
                 session.trace().event(id).map(|event| point(id.node, event.at())).map(|at| (at, at))
             }

@@ -30,11 +30,13 @@ pub fn printed(words: &[&str]) -> String {
     said.out
 }
 
-/// As [`printed`], for a picture of a fixed size, which may warn that it had to shrink.
+/// As [`printed`], for a picture of a fixed size, which may warn that it had to shrink or to leave a part out.
 #[allow(dead_code)]
 pub fn drawn(words: &[&str]) -> String {
     let said = lightcone(words);
-    let only_warns = said.err.lines().all(|line| line.starts_with("The picture cannot hold its content"));
+    let only_warns = said.err.lines().all(|line| {
+        line.starts_with("The picture cannot hold its content") || line.contains("The slide leaves out")
+    });
     assert!(said.code == 0 && only_warns, "{words:?}: {}", said.err);
     said.out
 }

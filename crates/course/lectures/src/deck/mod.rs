@@ -1,6 +1,6 @@
 //! Slides for PowerPoint and Beamer, one a beat. `run.rs` and `lab.rs` choose each slide's words and scene, and
 //! `figures.rs` decides which scenes share a picture. `fit.rs` fits each picture to its slides. `rows.rs` draws
-//! the figures of a story, and `upright.rs` those for a phone.
+//! the figures of a story, and `upright.rs` redraws the others for a phone.
 
 mod clutter;
 mod draft;
@@ -41,7 +41,6 @@ pub struct SlideMaker<'a> {
     theme: Theme,
     links: Links<'a>,
     is_for_phone: bool,
-    runs_across: bool,
 }
 
 /// The target of the slides' links.
@@ -62,19 +61,12 @@ impl<'a> SlideMaker<'a> {
             theme,
             links: address.map_or(Links::None, Links::Published),
             is_for_phone: false,
-            runs_across: false,
         }
     }
 
     /// For slides that the page shows itself. Each slide's link is the fragment that opens its run.
     pub fn within_page(registry: &'a [ProtocolEntry], theme: Theme) -> SlideMaker<'a> {
         SlideMaker { links: Links::SamePage, ..SlideMaker::new(registry, theme, None) }
-    }
-
-    /// Lets time run across in the slides of a story too. Otherwise it runs down there, for up to ten lanes.
-    #[must_use]
-    pub fn across(self) -> Self {
-        SlideMaker { runs_across: true, ..self }
     }
 
     /// If the item names a lab, the caller reads that lab and passes it in.

@@ -1,15 +1,17 @@
 //! The figures of a story in rows. Its slides are one picture, revealed. When a slide is full, the next begins with the last
 //! move, and with those that hold a cause or evidence.
 
-use lightcone_diagram::{Flow, Theme};
+use lightcone_diagram::Theme;
 use lightcone_formats::drawing::Drawing;
-use lightcone_formats::picture::Screen;
+use lightcone_formats::picture::{Screen, Size};
 use lightcone_formats::slides::{MIN_TEXT_PX, Slide};
 use lightcone_sim::Session;
+use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
 
 use super::draft::Draft;
 use super::fit::for_slide;
+use super::upright::{PHONE, upright};
 
 /// One slide for each draft.
 pub(super) fn slides(
@@ -17,17 +19,45 @@ pub(super) fn slides(
     story: &Story,
     screen: &Screen,
     drafts: &[Draft],
-    (flow, theme): (Flow, Theme),
+    theme: Theme,
+) -> Vec<Slide> {
+    revealed(run, story, drafts, theme, &|drafts| for_slide(screen, figure_room(drafts), MIN_TEXT_PX))
+}
+
+/// Like `slides`, for a phone. A picture whose lanes need more width than the phone has is wider, and scrolls sideways.
+pub(super) fn upright_slides(
+    run: &dyn Session,
+    story: &Story,
+    screen: &Screen,
+    drafts: &[Draft],
+    theme: Theme,
+) -> Vec<Slide> {
+    let mut screen = upright(screen, PHONE);
+    screen.shows_rule = false;
+    let end = drafts.last().map_or(Key::START, |draft| draft.now);
+    screen.picture.size = Size::Wide(PHONE.0 as u32);
+    let width = screen.lay_rows(run, story, (screen.picture.start(), end), None, None).across();
+    let mut slides = revealed(run, story, drafts, theme, &|_| upright(&screen, (width, PHONE.1)));
+    slides.iter_mut().for_each(|slide| slide.is_upright = true);
+    slides
+}
+
+/// `screen_of` gives the screen of a picture that some drafts share.
+fn revealed(
+    run: &dyn Session,
+    story: &Story,
+    drafts: &[Draft],
+    theme: Theme,
+    screen_of: &dyn Fn(&[Draft]) -> Screen,
 ) -> Vec<Slide> {
     let mut slides = Vec::new();
     let mut known = None;
-    let after = screen.picture.start();
     while slides.len() < drafts.len() {
         let rest = &drafts[slides.len()..];
         let told = drafts[..slides.len()].iter().map(|it| it.now).rfind(|&now| now < rest[0].now);
         let lay = |count: usize| {
-            let mut screen = for_slide(screen, figure_room(&rest[..count]), MIN_TEXT_PX);
-            screen.picture.view.flow = flow;
+            let screen = screen_of(&rest[..count]);
+            let after = screen.picture.start();
             screen.lay_rows(run, story, (after, rest[count - 1].now), told.or(Some(after)), known.as_ref())
         };
 

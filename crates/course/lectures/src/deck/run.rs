@@ -1,7 +1,7 @@
 //! The slides of a run, a sketch or a lesson.
 
 use lightcone_diagram::focus::find;
-use lightcone_diagram::{Flow, Focus, Ink, Rows, lane_order};
+use lightcone_diagram::{Focus, Ink, lane_order};
 use lightcone_exercises::puzzle::Puzzle;
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::Screen;
@@ -165,14 +165,6 @@ impl SlideMaker<'_> {
         slides
     }
 
-    /// Whether time runs down in the slides of a run. It does in a story of up to ten lanes, unless states or the rule
-    /// need the height.
-    pub fn runs_down(&self, run: &dyn Session, screen: &Screen) -> bool {
-        let has_rule = screen.shows_rule && run.simulation().pseudocode().is_some();
-        let needs_height = has_rule || screen.shows_states || !Rows::can_run_down(run, &screen.picture.view);
-        !self.runs_across && !needs_height && screen.story(run).is_some()
-    }
-
     fn episodes(
         &self,
         run: &dyn Session,
@@ -180,8 +172,10 @@ impl SlideMaker<'_> {
         screen: &Screen,
         drafts: Vec<Draft>,
     ) -> Vec<Slide> {
-        let flow = if self.runs_down(run, screen) { Flow::TopToBottom } else { Flow::LeftToRight };
-        let mut slides = rows::slides(run, story, screen, &drafts, (flow, self.theme));
+        if self.is_for_phone {
+            return rows::upright_slides(run, story, screen, &drafts, self.theme);
+        }
+        let mut slides = rows::slides(run, story, screen, &drafts, self.theme);
 
         // A story's picture shows every lane. If a slide cannot hold that, try the diagram of all messages for it,
         // which can hide idle lanes.
@@ -192,7 +186,6 @@ impl SlideMaker<'_> {
                 }
             }
         }
-        self.turn_upright(run, &drafts, &mut slides);
         slides
     }
 

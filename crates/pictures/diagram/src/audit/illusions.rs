@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use lightcone_sim::NodeId;
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::{NodeId, decimal};
 
 use crate::audit::collisions::DOTS;
 use crate::audit::reading::AuditedShape;
@@ -25,6 +25,8 @@ pub enum Illusion {
     ThroughDot { message: MsgId, event: EventId },
     /// The message is in flight, held or lost, but its arrow ends on a lane.
     FalseArrival { message: MsgId, lane: NodeId },
+    /// A delivered message's arrow crosses a partition's wall where that has no gap.
+    ThroughWall { message: MsgId },
 }
 
 impl fmt::Display for Illusion {
@@ -32,6 +34,7 @@ impl fmt::Display for Illusion {
         match self {
             Illusion::ThroughDot { message, event } => write!(f, "{message} runs through the dot of {event}"),
             Illusion::FalseArrival { message, lane } => write!(f, "{message} seems to arrive at {lane}"),
+            Illusion::ThroughWall { message } => write!(f, "{message} crosses a wall without a gap"),
         }
     }
 }
@@ -72,6 +75,10 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
     let name = shapes(scene).filter(|shape| shape.has(Class::HeadName)).find_map(Shape::words);
     let touching = TOUCHING_DISTANCE_EM * name.map_or(12.0, |name| name.size);
 
+    let areas =
+        |class| shapes(scene).filter(move |shape| shape.has(class)).flat_map(outlines).collect::<Vec<_>>();
+    let [walls, gaps] = [Class::Wall, Class::Gate].map(areas);
+
     let mut found = Set::new();
     for layer in &scene.layers {
         let is_under_way = matches!(
@@ -92,6 +99,12 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
             let passed = dots.iter().filter(lies_between).filter(|dot| dot.is_passed_by(shaft));
             found.extend(passed.map(|dot| Illusion::ThroughDot { message, event: dot.event }));
 
+            let crossings = walls.iter().filter_map(|wall| wall.clip(shaft)).map(|within| within.point(0.5));
+            let is_closed = |point| gaps.iter().all(|gap| gap.distance(point) > 0.0);
+            if shape.has(Class::Delivered) && crossings.into_iter().any(is_closed) {
+                found.insert(Illusion::ThroughWall { message });
+            }
+
             let is_stopped = shape.has_any(&[Class::Held, Class::Dropped, Class::Cut]);
             if is_stopped || is_under_way {
                 let touches = |end, lane: f64| (across(end) - lane).abs() < touching;
@@ -102,6 +115,16 @@ pub fn illusions(scene: &Scene) -> Vec<Illusion> {
         }
     }
     found.iter().copied().collect()
+}
+
+/// The bounds of each closed outline of a path that has only absolute points.
+fn outlines(shape: &Shape) -> Vec<Area> {
+    let Geometry::Path(path) = &shape.geometry else { return Vec::new() };
+    let bounds = |outline: &str| {
+        let numbers: Vec<f64> = outline.split(['L', 'Z', 'z', ' ']).filter_map(decimal::read).collect();
+        Area::enclosing(numbers.chunks_exact(2).map(|xy| Area::point((xy[0], xy[1]))))
+    };
+    path.split('M').skip(1).map(bounds).collect()
 }
 
 fn as_line(shape: &Shape) -> Option<Line> {

@@ -121,12 +121,15 @@ impl Report {
 /// focus, or else the whole length.
 pub fn diagram(scene: &Scene, layout: &Layout, session: &dyn Session, frame: &Frame) -> Report {
     let window = frame.window.or(layout.window()).unwrap_or((0.0, layout.length()));
-    let mut report = Body::read(scene, layout, window).audit(session, frame);
+    let mut report = match layout.is_story() {
+        true => rows(scene, layout, session, frame),
+        false => Body::read(scene, layout, window).audit(session, frame),
+    };
 
     let heads = texts(&scene.heads);
     let bounds = Area::between(scene.flow, at(0.0, 0.0), at(layout.pinned(), layout.across()));
     report.findings.extend(collisions(&heads, &scene.heads, bounds, layout.view.text_px, &|_, _| false));
-    for &node in layout.lanes.shown().iter().filter(|_| layout.has_heads()) {
+    for &node in layout.lanes.shown().iter() {
         let is_name = |text: &&Written<'_>| {
             text.shape.has(Class::HeadName) && text.shape.target == Some(Target::Lane(node))
         };
@@ -138,6 +141,17 @@ pub fn diagram(scene: &Scene, layout: &Layout, session: &dyn Session, frame: &Fr
     }
 
     report.read_notice(&heads);
+    report
+}
+
+/// Audits the body of a story. All its texts are required.
+fn rows(scene: &Scene, layout: &Layout, session: &dyn Session, frame: &Frame) -> Report {
+    let mut report = view(scene, &[], layout.view.text_px);
+    let unplaced = layout.unplaced(session, frame);
+    report.required = texts(&scene.layers).len() + unplaced.len();
+    report
+        .findings
+        .extend(unplaced.iter().map(|text| Finding::new(Kind::LeftOut, Class::Label.name(), text)));
     report
 }
 

@@ -2,8 +2,6 @@
 //! must be next to its own mark.
 
 use lightcone_sim::Session;
-use lightcone_sim::order::Key;
-use lightcone_sim::trace::Trace;
 
 use crate::audit::collisions::{DOTS, collisions, strong_arrows};
 use crate::audit::reading::{AuditedShape, Written, marks, texts};
@@ -133,16 +131,12 @@ impl<'a> Body<'a> {
     /// False if the text's mark lies in a hidden future, wholly or in part.
     fn is_due(&self, text: &Text, session: &dyn Session, frame: &Frame) -> bool {
         let now = frame.now.instant();
-        let is_complete = match &self.layout.told {
-            Some(told) => told.until <= frame.now,
-            None => self.layout.hidden_after().is_some_and(|end| end <= now.0),
-        };
+        let is_complete = self.layout.hidden_after().is_some_and(|end| end <= now.0);
         match (&text.about, &text.owner) {
             _ if !self.layout.view.hide_future => true,
             (&About::Event(_, id), _) => {
                 session.trace().event(id).is_some_and(|event| event.key <= frame.now)
             }
-            _ if self.layout.told.is_some() && begins_after(session.trace(), text, frame.now) => false,
             (_, Owner::Arrows(places)) if !is_complete => {
                 places.iter().all(|&index| self.layout.event_layout.arrows[index as usize].over <= now)
             }
@@ -199,18 +193,5 @@ impl<'a> Body<'a> {
             _ => return true,
         };
         own <= other + DISTANCE_TOLERANCE_PX
-    }
-}
-
-/// Whether a text's message or call begins after `now`, if only later in the same instant.
-fn begins_after(trace: &Trace, text: &Text, now: Key) -> bool {
-    match text.target {
-        Some(Target::Message(id)) => {
-            trace.message(id).is_some_and(|it| it.event > trace.node_count_until(id.node, now))
-        }
-        Some(Target::Op(id)) => {
-            trace.ops().any(|it| it.id == id && it.invoked > trace.node_count_until(id.client, now))
-        }
-        _ => false,
     }
 }

@@ -58,6 +58,7 @@ named! {
         Cross = "cross",
         HeldGround = "held-ground",
         HeldBars = "held-bars",
+        Delivered = "delivered",
         Held = "held",
         Dropped = "dropped",
         Cut = "cut",
@@ -66,12 +67,15 @@ named! {
         /// The arrows of an overview.
         Far = "far",
 
+        // Partitions.
+        Wall = "wall",
+        /// The gap in a wall through which a message is delivered.
+        Gate = "gate",
+
         // Emphasis.
         Dim = "dim",
         Aside = "aside",
         InFocus = "in-focus",
-        /// The weight that a story gives to a message in flight.
-        OnItsWay = "on-its-way",
         /// The label of the message that the last event handled.
         Last = "last",
         LastRing = "last-ring",

@@ -15,9 +15,9 @@ pub struct Ink(u32);
 
 impl Ink {
     pub const NONE: Ink = Ink(0);
-    /// The messages and events that are no subjects, dimmed.
+    /// The messages and events that are no subjects, dimmed. In a story, all that are not routine.
     pub const BACKGROUND: Ink = Ink(1);
-    /// The time axis, or the times below a story's columns.
+    /// The time axis, or the times of a story's outcomes.
     pub const AXIS: Ink = Ink(1 << 1);
     /// The ticks of every clock, and not only of wrong ones.
     pub const TICKS: Ink = Ink(1 << 2);
@@ -40,12 +40,10 @@ impl Ink {
     pub(crate) const LATEST_CALLS: Ink = Ink(1 << 9);
     /// Times, at the playhead and as intervals of uncertainty. Moves take almost none.
     pub(crate) const TIMES: Ink = Ink(1 << 10);
-    /// A title and a column for each move. Such columns never merge, and their headings name no faults.
-    pub(crate) const MOVE_COLUMNS: Ink = Ink(1 << 11);
-    /// All messages of a column with their labels, also once it is narrow, and each cross at the lane that it misses.
-    pub(crate) const WHOLE_COLUMNS: Ink = Ink(1 << 12);
-    /// Marks that tell rival candidates apart: split votes, their counts, a hue for each ballot, an entry's term.
-    pub(crate) const RIVALS: Ink = Ink(1 << 13);
+    /// A title for each move. It names the move's fault, so no other sentence does.
+    pub(crate) const MOVE_TITLES: Ink = Ink(1 << 11);
+    /// Marks that tell rival candidates apart: split votes, a hue for each ballot, an entry's term.
+    pub(crate) const RIVALS: Ink = Ink(1 << 12);
 
     const NAMES: [(&str, Ink); 9] = [
         ("background", Ink::BACKGROUND),
@@ -92,7 +90,7 @@ impl Ink {
 
     /// The kinds that every picture of a run has.
     pub(crate) fn of_run(trace: &Trace) -> Ink {
-        if trace.has_moves() { Ink::MOVE_COLUMNS | Ink::WHOLE_COLUMNS | Ink::RIVALS } else { Ink::TIMES }
+        if trace.has_moves() { Ink::MOVE_TITLES | Ink::RIVALS } else { Ink::TIMES }
     }
 
     /// Adds the kinds that the run and the view need to those that an author has asked for.

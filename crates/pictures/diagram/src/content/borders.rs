@@ -1,4 +1,4 @@
-//! Finds the moments at which a story's columns end.
+//! Finds the moments at which the sections of a story end.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -13,7 +13,7 @@ use crate::content::cast::{NEVER, events_between, is_by_hand, key_of, sent};
 /// The number of events after an outcome in which to look for its late messages.
 const MAX_AFTERMATH_EVENTS: usize = 80;
 
-/// The moment at which an episode's column ends. The column includes the messages that follow from the episode's
+/// The moment at which an episode's section ends. The section includes the messages that follow from the episode's
 /// outcome, such as late votes and acknowledgements, until anything else happens.
 pub(crate) fn after_outcome(
     session: &dyn Session,
@@ -24,7 +24,7 @@ pub(crate) fn after_outcome(
 ) -> Key {
     let trace = session.trace();
     let end_of_move = end_of_move(trace, episode.end());
-    if ink.has(Ink::MOVE_COLUMNS) && next.is_none_or(|next| next.first() > end_of_move) {
+    if ink.has(Ink::MOVE_TITLES) && next.is_none_or(|next| next.first() > end_of_move) {
         return end_of_move.min(Key::end_of(trace.reached()));
     }
 
@@ -50,26 +50,14 @@ pub(crate) fn after_outcome(
         .map_or(episode.end(), |id| key_of(trace, id))
 }
 
-/// The first moment after `after` that comes just before a move's column, or `NEVER`. If no message is sent before the
-/// first move, the start of the run belongs to that move's column.
+/// The first moment after `after` that comes just before a move, or `NEVER`. If no message is sent before the
+/// first move, the start of the run belongs to that move.
 pub(crate) fn end_of_move(trace: &Trace, after: Key) -> Key {
     let ends = trace.move_columns().map(|moves| moves[0].just_before());
     let is_silent = |end| events_between(trace, Key::START, end).iter().all(|&id| trace.sends(id).is_empty());
     ends.enumerate()
         .find(|&(index, end)| end > after && (index > 0 || !is_silent(end)))
         .map_or(NEVER, |(_, end)| end)
-}
-
-/// The last event before a server's repeated timeout: one that is later than `drawn`, and is not that server's first
-/// since `after`. `None` if no such timeout happens up to the first message of the `next` episode.
-pub(crate) fn before_repeat(trace: &Trace, after: Key, drawn: Key, next: Option<Episode<'_>>) -> Option<Key> {
-    let limit = next.map_or(Key::end_of(trace.reached()), |next| {
-        let senders = next.messages().filter_map(|id| trace.sender(id));
-        senders.map(|id| key_of(trace, id)).fold(next.first(), Key::min)
-    });
-    let second = |node| timeouts(trace, node, after, limit).skip(1).find(|&at| at > drawn);
-    let repeat = trace.nodes().iter().filter_map(second).min()?;
-    events_between(trace, after, repeat).iter().nth_back(1).map(|&id| key_of(trace, id))
 }
 
 /// The moments in `after..=end` at which a timer makes a server a candidate of a higher epoch.

@@ -1,4 +1,4 @@
-//! Decides where a scene or a story tells each call, so that its text stands once: on its arrow, or else in a bar.
+//! Decides where a scene tells each call, so that its text stands once: on its arrow, or else in a bar.
 
 use lightcone_sim::Session;
 use lightcone_sim::ids::{EventId, MsgId};
@@ -83,6 +83,5 @@ fn is_waiting(session: &dyn Session, focus: &Marks, call: &OpRecord, end: Key) -
             .message(id)
             .is_some_and(|it| it.is_under_way(end.instant()) && !it.is_held() && it.waits_from().is_none())
     };
-    let is_live = focus.is_story && !focus.is_authored;
-    focus.ops.contains(&call.id) && (is_live || !focus.messages.iter().any(is_under_way))
+    focus.ops.contains(&call.id) && !focus.messages.iter().any(is_under_way)
 }

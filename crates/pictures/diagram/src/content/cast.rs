@@ -10,7 +10,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{EventKind, Trace};
 use lightcone_sim::words::earliness;
-use lightcone_sim::{Action, NodeId, Ns, Session};
+use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::base::ink::Ink;
 use crate::content::focus::phases;
@@ -149,8 +149,8 @@ impl Cast {
             match entry.action.target() {
                 // A move that limits whom a node reaches also drops later heartbeats. Do not draw those as edits.
                 Target::Message(id)
-                    if ink.has(Ink::MOVE_COLUMNS) && session.message(id).is_some_and(|it| it.routine) => {}
-                Target::Timer(id) if ink.has(Ink::MOVE_COLUMNS) => {
+                    if ink.has(Ink::MOVE_TITLES) && session.message(id).is_some_and(|it| it.routine) => {}
+                Target::Timer(id) if ink.has(Ink::MOVE_TITLES) => {
                     let Some(timer) = trace.timer(id).filter(|it| it.fired) else { continue };
                     let event = EventId { node: id.node, index: timer.over };
                     cast.add(trace, event, Reason::Kept);
@@ -291,13 +291,6 @@ fn changes_role(trace: &Trace, event: EventId) -> bool {
     role(event.index - 1) != role(event.index)
 }
 
-/// Whether the event has a violation or a note, either of which is drawn as a sentence.
-pub(crate) fn has_sentence(session: &dyn Session, id: EventId) -> bool {
-    let mut script = session.scenario().script.iter();
-    script.any(|entry| matches!(entry.action, Action::Note { event, .. } if event == id))
-        || session.trace().violations().iter().any(|violation| violation.event == id)
-}
-
 /// The events after `after` and up to `end`.
 pub(crate) fn events_between(trace: &Trace, after: Key, end: Key) -> &[EventId] {
     trace.order().get(trace.count_until(after)..trace.count_until(end)).unwrap_or_default()
@@ -306,10 +299,6 @@ pub(crate) fn events_between(trace: &Trace, after: Key, end: Key) -> &[EventId] 
 /// An event's moment, or the start if the run lacks the event.
 pub(crate) fn key_of(trace: &Trace, id: EventId) -> Key {
     trace.event(id).map_or(Key::START, |event| event.key)
-}
-
-pub(crate) fn is_call(trace: &Trace, event: EventId) -> bool {
-    trace.event(event).is_some_and(|it| it.kind == EventKind::Op)
 }
 
 pub(crate) fn is_by_hand(trace: &Trace, event: EventId) -> bool {

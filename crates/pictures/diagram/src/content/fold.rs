@@ -10,7 +10,6 @@
 use std::ops::RangeInclusive;
 
 use lightcone_sim::ids::{EventId, MsgId, OpId};
-use lightcone_sim::order::Key;
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
@@ -171,11 +170,6 @@ impl Folds {
             _ => false,
         };
         self.is_aside(target) && !self.focus.as_ref().is_some_and(is_context)
-    }
-
-    /// Whether a story's mark led to no outcome, and belongs to a column that ended by `border`.
-    pub fn is_spent(&self, target: Target, border: Key) -> bool {
-        self.focus.as_ref().and_then(|focus| focus.fleeting.get(&target)).is_some_and(|&end| end <= border)
     }
 
     /// The indices in `events` of a lane's events that are not folded away. In a long run's story, only one event in

@@ -41,13 +41,6 @@ pub(crate) fn is_split_vote(trace: &Trace, episode: Episode<'_>) -> bool {
     of_epoch().filter_map(stands_for).count() > 1 && of_epoch().all(|it| it.weight != Weight::Thick)
 }
 
-/// Whether a node is a candidate before or after `event`.
-pub(crate) fn is_of_election(trace: &Trace, event: EventId) -> bool {
-    [event.index.saturating_sub(1), event.index]
-        .into_iter()
-        .any(|index| candidacy(trace, EventId { index, ..event }).is_some())
-}
-
 /// The hue of a node that is a rival after `event`, or has voted for one and has not heard of a leader since.
 pub(crate) fn rival_hue(session: &dyn Session, event: EventId) -> Option<u8> {
     let trace = session.trace();

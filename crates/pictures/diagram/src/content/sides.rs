@@ -67,6 +67,14 @@ pub fn lane_order(session: &dyn Session, view: &View) -> Vec<NodeId> {
         .collect()
 }
 
+/// The nodes that get a lane in a story: the servers, and each client that makes a call or sends a message.
+pub(crate) fn story_nodes(trace: &Trace, view: &View) -> Vec<NodeId> {
+    let acts = trace
+        .lanes()
+        .filter(|(node, lane)| !node.is_client() || !lane.ops.is_empty() || !lane.messages.is_empty());
+    acts.map(|(node, _)| node).filter(|node| !view.hidden_nodes.contains(node)).collect()
+}
+
 /// The latest partitions up to `now`, latest first.
 pub(crate) fn partitions_until(session: &dyn Session, now: Ns) -> Vec<Sides> {
     let known = session.scenario().script.iter().filter_map(|entry| match &entry.action {

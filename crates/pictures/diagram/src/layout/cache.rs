@@ -12,7 +12,7 @@ use crate::content::related::Related;
 use crate::content::stamps::ClockCache;
 use crate::content::status::Faults;
 use crate::layout::bar_scale::Scale;
-use crate::layout::placer::{Caption, Page};
+use crate::layout::placer::Page;
 
 #[derive(Debug, Default)]
 pub(crate) struct Cache {
@@ -20,9 +20,6 @@ pub(crate) struct Cache {
     pub layers: Map<(&'static str, u32), CachedLayer>,
     /// The placed pages, by the px at which they begin.
     pub pages: Map<u32, Rc<Page>>,
-    /// The captions of the previous layout whose marks have not moved. The placer tries to leave them where the reader
-    /// saw them.
-    pub kept: Vec<Caption>,
     /// The shapes of those marks in a story that look the same at every later playhead position.
     pub finished: Map<Target, Vec<Shape>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,

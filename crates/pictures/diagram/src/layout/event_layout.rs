@@ -275,6 +275,11 @@ impl EventLayout {
         self.arrows.push(arrow);
     }
 
+    /// Lets the arrow of `drawn` stand for `twin` too.
+    pub fn share_arrow(&mut self, twin: MsgId, drawn: MsgId) {
+        self.single.extend(self.single.get(&drawn).map(|&index| (twin, index)));
+    }
+
     pub fn arrow_of(
         &self,
         trace: &Trace,

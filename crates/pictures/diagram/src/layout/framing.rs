@@ -150,10 +150,10 @@ impl Layout {
         self.event_layout.window
     }
 
-    /// Whether to draw the ticks of a lane's clock. A story has none.
+    /// Whether to draw the ticks of a lane's clock.
     pub(crate) fn has_ticks(&self, lane: &Lane) -> bool {
         let is_wrong = lane.clock.segments().iter().any(|it| it.pace() != 1.0 || it.offset != 0);
-        self.told.is_none() && (self.ink.has(Ink::TICKS) || is_wrong && self.ink.has(Ink::AXIS))
+        self.ink.has(Ink::TICKS) || is_wrong && self.ink.has(Ink::AXIS)
     }
 
     /// Whether to draw the playhead at `now`: if the picture has it, or stops before its last mark.

@@ -5,7 +5,6 @@ use lightcone_sim::{NodeId, Nodes};
 
 use crate::base::view::{Flow, Space, View};
 use crate::content::groups::Group;
-use crate::content::sides::Sides;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Lanes {
@@ -39,10 +38,6 @@ const MIN_VERTICAL_GAP_EM: f64 = 2.9;
 
 /// The height of a thin client lane in em, enough for its head and one row of calls.
 const THIN_LANE_EM: f64 = 3.4;
-
-/// The minimum distance from a server's lane to the next lane in `Lanes::packed`, in em.
-const PACKED_SERVER: f64 = 1.9;
-const PACKED_CLIENT: f64 = 2.7;
 
 /// A client with more calls than this keeps a full lane, for its rows of concurrent calls.
 const MAX_THIN_LANE_CALLS: usize = 200;
@@ -165,54 +160,6 @@ impl Lanes {
             shift += growth;
         }
         self
-    }
-
-    /// Respaces a story's lanes within the same total size: wider gaps where a partition's wall runs, and smaller
-    /// margins. Keeps the lanes as they are if a call's bar would have no room.
-    pub fn with_walls(mut self, view: &View, partitions: &[Sides]) -> Lanes {
-        let after = |position: usize| match (self.shown[position], self.shown.get(position + 1)) {
-            (own, Some(next))
-                if partitions.iter().any(|sides| {
-                    sides.get(&own).zip(sides.get(next)).is_some_and(|(one, other)| one != other)
-                }) =>
-            {
-                1.5
-            }
-            (_, Some(_)) => 1.0,
-            (_, None) => 0.68,
-        };
-        let steps: Vec<f64> = (0..self.shown.len()).map(after).collect();
-        let first = if self.shown.first().is_some_and(|node| node.is_client()) { 0.25 } else { 0.45 };
-        let gap = (self.to - self.from) / (first + steps.iter().sum::<f64>());
-        if view.flow == Flow::TopToBottom || !view.groups.is_empty() || gap < 3.0 * view.text_px {
-            return self;
-        }
-
-        let mut next = self.from + first * gap;
-        for (index, step) in self.shown.iter().filter_map(|&node| self.nodes.index(node)).zip(steps) {
-            self.across[index] = Some(next);
-            next += step * gap;
-        }
-        Lanes { gap, ..self }
-    }
-
-    /// Packs horizontal lanes into `size` px, as far as their heads and the clients' calls allow.
-    pub fn packed(mut self, size: f64, em: f64) -> Lanes {
-        let margin = self.size - self.to;
-        let client_gap = PACKED_CLIENT * em;
-        let clients = self.shown.iter().filter(|node| node.is_client()).count();
-        let servers = (self.shown.len() - clients).max(1) as f64;
-
-        let mut next = self.from + 0.6 * em;
-        let room = size - margin - next - clients as f64 * client_gap;
-        let gap = (room / servers).floor().max(PACKED_SERVER * em);
-        for &node in &self.shown {
-            if let Some(index) = self.nodes.index(node) {
-                self.across[index] = Some(next);
-            }
-            next += if node.is_client() { client_gap } else { gap };
-        }
-        Lanes { gap, client_gap: Some(client_gap), to: next, size: next + margin, ..self }
     }
 
     /// The room of a node's lane across the time axis, in px.

@@ -37,15 +37,14 @@ impl Layout {
         let Some((x, y)) = self.event_at(event) else { return Vec::new() };
         let em = self.view.text_px;
         let along = self.view.flow.place(x, y).along;
-        let sight =
-            if self.told.is_some() { (0.0, self.length()) } else { (along - MAX_TEXT_LEAD_EM * em, along) };
+        let sight = (along - MAX_TEXT_LEAD_EM * em, along);
         let pages = self.pages(session, (sight.0, sight.1 + 1.0));
 
         let mut captions: Vec<Caption> = Vec::new();
         for text in self.texts_of_last(session, event) {
             let placed = pages.iter().flat_map(|page| &page.captions);
             let mut best = placed
-                .filter(|caption| caption.wording == 0 && self.told.is_none())
+                .filter(|caption| caption.wording == 0)
                 .find(|caption| caption.text.key == text.key)
                 .cloned();
             if best.is_none() {

@@ -31,7 +31,6 @@ pub(crate) mod scale;
 pub(crate) mod shaft;
 mod slots;
 pub(crate) mod stays;
-pub(crate) mod story;
 mod stretch;
 pub(crate) mod strips;
 pub(crate) mod tail;
@@ -73,7 +72,6 @@ use crate::layout::numbers::Numbers;
 use crate::layout::pulses::{Pulse, pulses};
 use crate::layout::rows::RowLayout;
 use crate::layout::shaft::Shaft;
-use crate::layout::story::StoryLayout;
 use crate::layout::strips::{Strip, strips};
 use crate::layout::tail::Tail;
 use crate::layout::through::{IndirectArrow, throughs};
@@ -101,7 +99,6 @@ pub struct Layout {
     pub(crate) numbers: Numbers,
     pub(crate) gutter: f64,
     pub(crate) tail: Tail,
-    pub(crate) told: Option<StoryLayout>,
     pub(crate) rows: Option<Rc<RowLayout>>,
     /// Whether `folds` can be reused for another layout. They cannot if an overview skipped computing them, or if
     /// fitting a focus to the viewport changed them.
@@ -234,7 +231,6 @@ impl Layout {
             numbers: Numbers::default(),
             gutter,
             tail: Tail::default(),
-            told: None,
             rows: None,
             is_folded: false,
             index: None,
@@ -308,7 +304,7 @@ impl Layout {
 
     /// The length of the state pictures at the lanes' ends, in px along the time axis.
     pub fn tail(&self) -> f64 {
-        self.tail.size
+        if self.shows_states() { 0.0 } else { self.tail.size }
     }
 
     /// The combined length of the heads and the state pictures, in px along the time axis. Neither scrolls.
@@ -345,6 +341,11 @@ impl Layout {
     /// The node whose lane is nearest to the coordinate `across`.
     pub fn lane_at(&self, across: f64) -> Option<NodeId> {
         self.lanes.nearest(across)
+    }
+
+    /// The usual distance between two lanes, in px.
+    pub fn lane_gap(&self) -> f64 {
+        self.lanes.gap
     }
 
     /// The coordinate of a node's lane across the time axis. `None` if the lane is hidden.

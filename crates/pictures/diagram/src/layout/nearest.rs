@@ -1,18 +1,29 @@
 //! Hit testing: finds the event or message under the pointer.
 
 use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
 use lightcone_sim::{NodeId, Session};
 
 use crate::base::place::Place;
 use crate::base::scene::Target;
+use crate::content::cast::{NEVER, key_of};
 use crate::layout::Layout;
 use crate::layout::shaft::Shaft;
 
 impl Layout {
     /// The nearest event at most `within` px from a point of the body. Falls back to the nearest message in that range.
-    pub fn nearest(&self, session: &dyn Session, x: f64, y: f64, within: f64) -> Option<Target> {
+    /// A story has no marks after `now`.
+    pub fn nearest(
+        &self,
+        session: &dyn Session,
+        now: Key,
+        (x, y): (f64, f64),
+        within: f64,
+    ) -> Option<Target> {
         let place = self.view.flow.place(x, y);
-        self.nearest_event(place, within).map(Target::Event).or_else(|| {
+        let now = if self.is_story() { now } else { NEVER };
+        let event = self.nearest_event(place, within).filter(|&id| key_of(session.trace(), id) <= now);
+        event.map(Target::Event).or_else(|| {
             let window = (place.along - within, place.along + within);
             let arrows = self
                 .event_layout
@@ -20,7 +31,8 @@ impl Layout {
                 .flat_map(|chunk| &self.event_layout.chunks[chunk].arrows);
             let near = arrows.filter_map(|&index| {
                 let arrow = &self.event_layout.arrows[index as usize];
-                let shaft = Shaft::of(arrow, &self.lanes).filter(|_| !arrow.folded)?;
+                let shaft =
+                    Shaft::of(arrow, &self.lanes).filter(|_| !arrow.folded && arrow.sent <= now.instant())?;
                 Some((distance(place, shaft.from, shaft.after(arrow.part)), arrow.id))
             });
             let nearest =

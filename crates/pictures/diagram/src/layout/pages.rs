@@ -5,13 +5,11 @@ use std::rc::Rc;
 
 use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::trace::Trace;
 
-use crate::base::scene::Target;
 use crate::base::view::Frame;
 use crate::layout::Layout;
 use crate::layout::measures::CHUNK;
-use crate::layout::placer::{Caption, Page, place};
+use crate::layout::placer::{Page, place};
 use crate::layout::texts::{About, Text, Topic};
 
 impl Layout {
@@ -20,10 +18,11 @@ impl Layout {
     /// should do so, and lay out again.
     pub fn unplaced(&self, session: &dyn Session, frame: &Frame) -> Vec<String> {
         if let Some(rows) = &self.rows {
-            return rows.pieces.unplaced.clone();
-        }
-        if self.shows_states() && self.view.named_state().is_some_and(|names| !names.is_empty()) {
-            return self.tail.folded().into_iter().map(str::to_owned).collect();
+            let is_named =
+                self.shows_states() && self.view.named_state().is_some_and(|names| !names.is_empty());
+            let pictures =
+                self.tail.folded().into_iter().filter(|_| is_named && rows.feet.shelves.is_empty());
+            return rows.pieces.unplaced.iter().cloned().chain(pictures.map(str::to_owned)).collect();
         }
 
         let pages = self.pages(session, frame.window.or(self.window()).unwrap_or((0.0, self.length())));
@@ -37,30 +36,13 @@ impl Layout {
 
     /// The pages that overlap `window`. Each is placed when it is first needed.
     pub(crate) fn pages(&self, session: &dyn Session, window: (f64, f64)) -> Vec<Rc<Page>> {
-        let page = |span| page_of_all(&[(self.unrevealed(), session)], span, &|_, _| true);
+        let page = |span| page_of_all(&[(self, session)], span, &|_, _| true);
         self.page_spans(session, window).into_iter().map(page).collect()
-    }
-
-    /// Copies the captions of an `earlier` story layout whose marks have not moved, so that the placer can leave them
-    /// where they were.
-    pub(crate) fn keep_captions(&self, earlier: &Layout, trace: &Trace) {
-        let start = |layout: &Layout, target: Option<Target>| match target? {
-            Target::Message(id) => layout.event_layout.arrow(trace, id).map(|it| (it.x0, it.x_end())),
-            Target::Event(id) => layout.event_at(id),
-            _ => None,
-        };
-        let stays = |caption: &&Caption| {
-            let own = start(self, caption.text.target);
-            own.is_some() && own == start(earlier, caption.text.target) && self.lanes == earlier.lanes
-        };
-        let cache = earlier.cache.borrow();
-        self.cache.borrow_mut().kept =
-            cache.pages.values().flat_map(|page| &page.captions).filter(stays).cloned().collect();
     }
 
     /// The ranges of the pages that overlap `window`.
     pub(crate) fn page_spans(&self, session: &dyn Session, window: (f64, f64)) -> Vec<(f64, f64)> {
-        if self.shows_states() {
+        if self.is_story() {
             return Vec::new();
         }
 

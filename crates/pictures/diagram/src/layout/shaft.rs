@@ -107,12 +107,7 @@ impl Layout {
     /// The fraction of an arrow that is drawn, clipped to the focus window and to the start of a hidden future.
     pub(crate) fn seen_part(&self, arrow: &Arrow) -> f64 {
         let Some(shaft) = Shaft::of(arrow, &self.lanes) else { return arrow.part };
-        let least = match &self.told {
-            _ if arrow.is_in_fog => 1.0,
-            Some(told) if arrow.over <= told.now.instant() => 1.0,
-            Some(_) => HELD,
-            None => 0.04,
-        };
+        let least = if arrow.is_in_fog { 1.0 } else { 0.04 };
         let up_to = |x: f64| ((x - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(least);
         let known = Arrow { part: arrow.part.min(up_to(self.horizon())), ..*arrow };
         let end = shaft.end_of(&known, &self.lanes);

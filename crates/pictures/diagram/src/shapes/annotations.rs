@@ -132,27 +132,13 @@ impl<'a> PresentLine<'a> {
             About::Event(_, id) => moment.shows_event(id),
             About::Arrow(index) => {
                 let arrow = &self.layout.event_layout.arrows[index as usize];
-                if moment.is_story() {
-                    return moment.shows_arrow(arrow) && self.layout.has_reached(caption, moment.now);
-                }
                 let is_drawn =
                     known >= self.layout.horizon() || text.is_required() && moment.shows(arrow.over);
                 moment.shows_arrow(arrow) && (is_drawn || to.along <= known)
             }
-            _ if moment.is_story() && text.topic == Topic::Band => {
-                moment.shows(text.from)
-                    && self.layout.bands.iter().any(|band| [band.from, band.to].contains(&text.from))
-            }
-            About::Call { .. } if moment.is_story() => {
-                moment.shows(text.from)
-                    && self.layout.bars.all().iter().any(|bar| text.target == Some(Target::Op(bar.id)))
-            }
             _ => {
                 moment.shows(text.from)
-                    && (text.is_required()
-                        || text.topic == Topic::Call
-                        || self.layout.told.is_some()
-                        || from.along <= known)
+                    && (text.is_required() || text.topic == Topic::Call || from.along <= known)
             }
         }
     }
@@ -204,22 +190,13 @@ impl<'a> PresentLine<'a> {
             (is_in_chunk && own == depth && moment.shows_event(event)).then_some(place)
         };
         for (number, violation) in moment.trace.violations().iter().enumerate() {
-            let is_left_out = layout.folds.is_faint(Target::Event(violation.event))
-                && layout.told.is_none()
-                && !layout.ink.has(Ink::BACKGROUND);
+            let is_left_out =
+                layout.folds.is_faint(Target::Event(violation.event)) && !layout.ink.has(Ink::BACKGROUND);
             if let Some(place) = here(violation.event).filter(|_| !is_left_out) {
                 pen.circle(format!("ring-{number}"), Class::Violation, place, 10.0 * unit)
                     .target(Target::Event(violation.event))
                     .title(format!("{} is broken: {}", violation.monitor, violation.text));
             }
-        }
-        if let Some(event) = layout.failing_event(moment.trace)
-            && moment.trace.violations().iter().all(|violation| violation.event != event)
-            && let Some(place) = here(event)
-        {
-            pen.circle("ring-failure".to_owned(), Class::Violation, place, 10.0 * unit)
-                .target(Target::Event(event))
-                .title("The failure shows here");
         }
         for entry in &moment.session.scenario().script {
             let Action::Note { event, text } = &entry.action else { continue };

@@ -7,11 +7,12 @@ use lightcone_sim::Session;
 use lightcone_sim::ask::{Answer, LaneAnswer, Tone};
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
+use lightcone_sim::sorted::Set;
 
 use crate::base::classes::{Class, LayerKind};
 use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Layer, Scene, Shape, Target};
-use crate::base::text::{LEADING, wrap_bold};
+use crate::base::text::{BOLD, LEADING, widest, wrap_bold};
 use crate::base::view::{Flow, Selected};
 use crate::content::names::name_of;
 use crate::layout::Layout;
@@ -31,6 +32,7 @@ struct Row<'a> {
     lines: Vec<String>,
     /// The number of `lines` that have room.
     shown: usize,
+    left: f64,
     middle: f64,
 }
 
@@ -56,7 +58,8 @@ impl Layout {
     fn lights(&self, session: &dyn Session, answer: &Answer, now: Key, scene: &Scene) -> Vec<Shape> {
         let moment = self.moment(session, now);
         let mut pen = Pen::new(self.view.flow);
-        for &id in &answer.messages {
+        let drawn_as = |&id| self.event_layout.arrow(moment.trace, id).map_or(id, |arrow| arrow.id);
+        for &id in answer.messages.iter().map(drawn_as).collect::<Set<_>>().iter() {
             let unfolded = self.folded_arrow(&moment, id);
             let drawn = scene.layers.iter().flat_map(|layer| layer.shapes.iter());
             let shaft = drawn
@@ -72,8 +75,8 @@ impl Layout {
             pen.shapes.extend(unfolded);
         }
 
-        let has_slid_off = |&id| self.told.is_some() && !self.draws(moment.trace, Selected::Event(id));
-        for id in answer.events.iter().filter(|&id| moment.shows_event(*id) && !has_slid_off(id)) {
+        let is_folded = |&id| self.is_story() && !self.draws(moment.trace, Selected::Event(id));
+        for id in answer.events.iter().filter(|&id| moment.shows_event(*id) && !is_folded(id)) {
             if let Some((x, y)) = self.event_at(*id) {
                 pen.circle(
                     id.to_string(),
@@ -112,9 +115,10 @@ impl Layout {
             self.lanes.shown().iter().filter_map(|&node| answer.lanes.iter().find(|it| it.node == node));
         let rows = match self.view.flow {
             Flow::LeftToRight => self.rows_beside(lanes.collect()),
+            _ if self.gap_for_answers().is_some() => lanes.map(|answer| self.row_at_foot(answer)).collect(),
             Flow::TopToBottom => self.rows_below(session, lanes.collect()),
         };
-        for Row { answer, mut lines, shown, middle } in rows {
+        for Row { answer, mut lines, shown, left: x, middle } in rows {
             if shown < lines.len() {
                 lines.truncate(shown);
                 lines[shown - 1].push('…');
@@ -128,7 +132,7 @@ impl Layout {
                 _ => ("neutral", None),
             };
             let key = format!("{}-sign", answer.node);
-            let place = at(left + (EDGE + 0.4) * em, top + first);
+            let place = at(left + x + 0.4 * em, top + first);
             if let Some(glyph) = glyph {
                 let way = pen.way().glyph(place, glyph, em / 17.0);
                 pen.path(key, format!("answer-sign {tone}"), way);
@@ -137,8 +141,7 @@ impl Layout {
             }
 
             for (number, text) in lines.iter().enumerate() {
-                let words =
-                    line(text, (EDGE + SIGN_WIDTH_EM) * em, first + (0.36 + LEADING * number as f64) * em);
+                let words = line(text, x + SIGN_WIDTH_EM * em, first + (0.36 + LEADING * number as f64) * em);
                 pen.words(format!("{}-answer~{number}", answer.node), format!("answer-text {tone}"), &words)
                     .title(format!("{}: {}", name_of(session.scenario(), answer.node), answer.text));
             }
@@ -160,6 +163,16 @@ impl Layout {
             cut_to(&mut rows[next - 1..=next], most);
         }
         rows
+    }
+
+    /// Centres a row below its lane.
+    fn row_at_foot<'a>(&self, answer: &'a LaneAnswer) -> Row<'a> {
+        let em = self.view.text_px;
+        let row = self.row(answer, &answer.text, self.lanes.gap + 1.5 * EDGE * em);
+        let shown = row.shown.min(((self.tail.size - self.tail.top) / (LEADING * em)) as usize).max(1);
+        let wide = (widest(&row.lines) * BOLD + SIGN_WIDTH_EM) * em;
+        let left = self.lanes.across(answer.node).unwrap_or_default() - wide / 2.0;
+        Row { shown, left, middle: (0.25 + shown as f64 * LEADING / 2.0) * em, ..row }
     }
 
     /// Lists the answers, each after the names of all lanes that have it.
@@ -185,7 +198,7 @@ impl Layout {
     fn row<'a>(&self, answer: &'a LaneAnswer, text: &str, room: f64) -> Row<'a> {
         let em = self.view.text_px;
         let lines = wrap_bold(text, em, room - (2.0 * EDGE + SIGN_WIDTH_EM) * em);
-        Row { answer, shown: lines.len().max(1), lines, middle: 0.0 }
+        Row { answer, shown: lines.len().max(1), lines, left: EDGE * em, middle: 0.0 }
     }
 }
 

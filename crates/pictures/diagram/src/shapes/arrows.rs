@@ -1,7 +1,6 @@
 //! Draws messages as arrows, styled by their fate, such as delivered, dropped or cut off.
 
 use lightcone_sim::Ns;
-use lightcone_sim::ids::EventId;
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::trace::FateKind;
 
@@ -9,7 +8,6 @@ use crate::base::classes::Class;
 use crate::base::place::{Place, at};
 use crate::base::scene::{Shape, Target};
 use crate::base::text::grouped;
-use crate::content::flights::HELD;
 use crate::layout::event_layout::{Arrow, Chunk, EventLayout};
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
@@ -57,13 +55,9 @@ pub(crate) fn chunk(
             continue;
         }
         let known = as_far_as_known(moment, event_layout, *arrow);
-        let unit = unit * moment.scale(EventId { node: arrow.id.node, index: arrow.event });
-        let draw = |pen: &mut Pen| {
-            let emphasis = moment.arrow_emphasis(arrow);
-            let style = Style { more: emphasis.classes(), is_strong: emphasis.is_strong(), unit };
-            whole(pen, moment, lanes, &known, style);
-        };
-        if arrow.wait.is_some() { draw(pen) } else { moment.draw_once(pen, Target::Message(arrow.id), &draw) }
+        let emphasis = moment.arrow_emphasis(arrow);
+        let style = Style { more: emphasis.classes(), is_strong: emphasis.is_strong(), unit };
+        whole(pen, moment, lanes, &known, style);
     }
 }
 
@@ -75,7 +69,7 @@ pub(crate) fn as_far_as_known(moment: &Moment<'_>, event_layout: &EventLayout, m
     if let Some((to, _)) = arrow.wait.as_mut().filter(|_| moment.hides_future) {
         *to = to.min(on(arrow.to));
     }
-    if !moment.hides_future || moment.is_story() || arrow.held || arrow.is_in_fog || arrow.x_end() <= now {
+    if !moment.hides_future || arrow.held || arrow.is_in_fog || arrow.x_end() <= now {
         return arrow;
     }
     let part = (now - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9);
@@ -245,10 +239,6 @@ fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaf
     // The playhead's line runs from `here` on the sender's lane to `there` on the receiver's.
     let run = shaft.to.along - shaft.from.along - (there - here);
     let part = if run.abs() > 1e-9 { (here - shaft.from.along) / run } else { 0.0 };
-    // In a story, give even a message that was just sent an arrow long enough to see and click.
-    if moment.is_story() {
-        return part.clamp(HELD, 0.9).min(arrow.part);
-    }
     part.min(if moment.hides_future { 1.0 } else { unblocked_fraction(arrow) }).clamp(0.04, 0.97)
 }
 

@@ -4,7 +4,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::{Ns, words};
 
 use crate::base::classes::Class;
-use crate::base::ink::Ink;
 use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{bold_width, brief, width};
@@ -15,10 +14,8 @@ use crate::layout::geometry::Area;
 use crate::layout::measures::{CHUNK, LEAD};
 use crate::layout::numbers::Unit;
 use crate::layout::scale::Break;
-use crate::layout::story::headings::row;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
-use crate::shapes::story;
 
 /// Draws a chunk's axis line and labels, up to the position `until`.
 pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64)) {
@@ -205,14 +202,9 @@ pub(crate) fn now(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, String) {
     let text = layout.view.text_px;
     let now = moment.now.at;
-    // In the first 100 ms, the axis may be labelled in microseconds, so show the time more precisely. A story has no
-    // axis.
-    let is_fine = layout.told.is_none() && Ns::ZERO < now && now < Ns::ms(100);
-    let mut content = match layout.told {
-        Some(_) if !layout.ink.has(Ink::TIMES) => "now".to_owned(),
-        _ if is_fine => moment.trace.when(now),
-        _ => words::moment(moment.trace, now),
-    };
+    // In the first 100 ms, the axis may be labelled in microseconds, so show the time more precisely.
+    let is_fine = Ns::ZERO < now && now < Ns::ms(100);
+    let mut content = if is_fine { moment.trace.when(now) } else { words::moment(moment.trace, now) };
 
     // Beside vertical lanes, the label must stay out of the lanes' texts. Its tooltip has the whole time.
     if layout.view.flow == Flow::TopToBottom && bold_width(&content, text) > layout.lanes.from - text * 0.6 {
@@ -232,15 +224,8 @@ pub(crate) fn pill(layout: &Layout, moment: &Moment<'_>, along: f64) -> (Area, S
         Some((_, to)) if along > to => (to, layout.event_layout.length),
         window => window.unwrap_or((0.0, layout.event_layout.length)),
     };
-    // When time runs down, a story's headings share the margin with this label, so keep the label below the last one.
-    let heading =
-        story::revealed(layout, moment.now).last().filter(|_| layout.view.flow == Flow::TopToBottom);
-    let least = heading
-        .map_or(least, |it| (it.from + (row(it.line_count()) - 0.2) * text).min(most - 2.0 * half.1 - 2.0));
     let within = |half: f64| along.min(most - half - 1.0).max(least + half + 1.0);
     let (x, y) = match layout.view.flow {
-        // A story's headings fill the upper margin, so put the label in the lower one.
-        Flow::LeftToRight if layout.told.is_some() => (within(half.0), layout.lanes.size - half.1 - 1.0),
         Flow::LeftToRight => (within(half.0), 4.0 + half.1),
         // A long label is wider than the margin, and must stay off the left edge.
         Flow::TopToBottom => ((layout.axis_across() - 2.0 - half.0).max(half.0 + 4.0), within(half.1)),
@@ -268,6 +253,12 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     pen.path("line", Class::NowLine, way)
         .target(Target::Now)
         .title(format!("now: {}", moment.trace.when(moment.now.at)));
+    draw_pill(pen, moment, pill, content, text);
+}
+
+/// Draws the playhead's time label in the area `pill`.
+pub(crate) fn draw_pill(pen: &mut Pen, moment: &Moment<'_>, pill: Area, content: String, text: f64) {
+    let (from, to) = pill.corners(pen.flow);
     pen.rect("pill", Class::NowPill, from, to, pill.half.1)
         .target(Target::Now)
         .title(format!("now: {}", moment.trace.when(moment.now.at)));

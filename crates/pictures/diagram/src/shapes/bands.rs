@@ -87,8 +87,9 @@ fn strip_in(
         BandKind::Load => "load",
         BandKind::CutLink => "single-cut",
     };
+    let wall = if band.kind.is_partition() && strip.lanes.0 != strip.lanes.1 { " wall" } else { "" };
     let way = outline(pen, strip, [near, far], chunk);
-    pen.path(format!("{key}-fill"), format!("band {kind}"), way)
+    pen.path(format!("{key}-fill"), format!("band {kind}{wall}"), way)
         .target(Target::Entry(band.entry))
         .title(caption(moment, band));
     let height = strip.far - strip.near;

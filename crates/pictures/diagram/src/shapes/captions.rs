@@ -18,7 +18,6 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, caption:
     let whole = text.pending(moment.now.instant()).unwrap_or(&text.wordings[0]);
     let emphasis = match text.about {
         About::Event(lane, id) => moment.event_emphasis(lane, id),
-        About::Arrow(_) if moment.is_story() => Emphasis::InStory,
         About::Arrow(index) => moment.arrow_emphasis(&layout.event_layout.arrows[index as usize]),
         About::Call { .. } | About::Other => Emphasis::Normal,
     };

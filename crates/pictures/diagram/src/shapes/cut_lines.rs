@@ -9,7 +9,6 @@ use crate::base::scene::Anchor;
 use crate::base::view::Selected;
 use crate::layout::Layout;
 use crate::layout::cut_lines::PlacedCut;
-use crate::layout::story::Fold;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
@@ -27,7 +26,7 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 
 /// Draws the cut that a protocol has recorded, such as a snapshot's. The line passes just after the last event inside
 /// the cut on each lane. Draws nothing until each of these events is a recording, which changes its node's status, or
-/// once one has slid off the board.
+/// if one is folded away.
 pub(crate) fn recorded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) -> Option<()> {
     moment.session.simulation().illustration_kind().filter(|&kind| kind == Kind::Cut)?;
     let illustration = moment.session.simulation().illustrate(moment.now)?;
@@ -37,13 +36,8 @@ pub(crate) fn recorded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) -> O
     let mut places = Vec::new();
     for &(node, index) in &cut.counts {
         moment.trace.lane(node)?.statuses.iter().find(|&&(change, _)| change == index && index > 1)?;
-        let key = moment.trace.event(EventId { node, index })?.key;
-        layout
-            .columns()
-            .iter()
-            .find(|column| key <= column.end)
-            .filter(|column| column.fold != Fold::Strip)?;
-        let (_, along) = layout.position(moment.trace, Selected::Event(EventId { node, index }))?;
+        let id = Selected::Event(EventId { node, index });
+        let (_, along) = layout.position(moment.trace, id).filter(|_| layout.draws(moment.trace, id))?;
         places.push(at(along + text * 0.6, layout.lanes.across(node)?));
     }
     sorted::sort_by_key(&mut places, |place| place.across as i64);

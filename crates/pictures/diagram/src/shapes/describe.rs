@@ -10,7 +10,9 @@ use crate::base::view::TimeScale;
 use crate::content::focus::MOST_GROUPS;
 use crate::layout::Layout;
 use crate::shapes::moment::Moment;
-use crate::shapes::story::revealed;
+
+/// The description of a story tells so many of its latest outcomes.
+const MAX_OUTCOMES: usize = 8;
 
 pub(crate) fn title(session: &dyn Session) -> String {
     let nodes = session.trace().nodes();
@@ -48,9 +50,9 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     if !roles.is_empty() {
         sentences.push(roles.join(", "));
     }
-    let titled = revealed(layout, moment.now).iter().filter(|column| column.event.is_some());
-    sentences.extend(titled.map(|column| column.heading.to_string()));
-    sentences.extend(focus(moment).filter(|_| layout.told.is_none() || layout.is_board()));
+    let outcomes: Vec<_> = layout.outcomes(moment.now).collect();
+    sentences.extend(outcomes.iter().rev().take(MAX_OUTCOMES).rev().map(|it| it.words.to_owned()));
+    sentences.extend(focus(moment).filter(|_| layout.view.focus.is_some()));
     for band in layout.bands.iter().filter(|band| moment.shows(band.from)).take(8) {
         sentences.push(format!("{} from {}", capitalize(&band.name), band.from.0));
     }

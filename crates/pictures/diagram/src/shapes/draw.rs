@@ -9,7 +9,7 @@ use lightcone_sim::session::PendingItem;
 use lightcone_sim::trace::{Cause, EventKind};
 use lightcone_sim::words::tooltip;
 
-use crate::base::classes::{Class, LayerKind};
+use crate::base::classes::LayerKind;
 use crate::base::ink::Ink;
 use crate::base::place::at;
 use crate::base::scene::{Geometry, Layer, Scene, Target};
@@ -19,16 +19,13 @@ use crate::layout::Layout;
 use crate::layout::cache::LayerInputs;
 use crate::layout::geometry::Area;
 use crate::layout::measures::CHUNK;
-use crate::layout::rows::RowLayout;
 use crate::layout::shaft::Shaft;
-use crate::layout::story::states::StateColumnLayout;
 use crate::shapes::annotations::{Depth, PresentLine};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
-use crate::shapes::rows::{RowPainter, feet};
 use crate::shapes::{
-    arrows, axis, bands, clocks, cones, cut_lines, describe, edges, fog, heads, intervals, last_event,
-    lengths, marks, ops, state, states, story, through, worldlines,
+    arrows, axis, bands, cones, cut_lines, describe, edges, fog, heads, intervals, last_event, lengths,
+    marks, ops, state, through, worldlines,
 };
 
 impl Layout {
@@ -39,40 +36,35 @@ impl Layout {
             trace: session.trace(),
             now,
             hides_future: self.view.hide_future,
-            border: self.columns().last().map_or(Key::START, |column| column.after),
             related: None,
             focus: self.folds.focus.as_ref(),
-            finished: self.told.as_ref().map(|_| &self.unrevealed().cache),
+            finished: self.rows.as_ref().map(|_| &self.cache),
         }
+    }
+
+    /// Whether a mark decides a lab's question. Selecting it draws no light cones.
+    pub(super) fn is_marked(&self, mark: Selected) -> bool {
+        self.view.marked.map(Selected::Event) == Some(mark)
     }
 
     /// Draws the part of the run that is visible in `frame`.
     pub fn scene(&self, session: &dyn Session, frame: &Frame) -> Scene {
         if let Some(rows) = &self.rows {
-            return (rows.draw)(self, rows, session, frame);
+            return self.scene_of_rows(rows, session, frame);
         }
 
         let related = self.related(session, frame.selected);
         let moment = Moment { related: related.as_deref(), ..self.moment(session, frame.now) };
-        let window = frame.window.unwrap_or((0.0, self.event_layout.length));
-        let mut painter =
-            Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
-        match &self.tail.states {
-            Some(states) => painter.states(states),
-            None => painter.body(),
-        }
+        let mut painter = Painter::new(self, &moment, frame);
+        painter.body();
         let mut layers = painter.layers;
         for window in frame.window.into_iter().chain(self.window()) {
             edges::drop_cut_words(&mut layers, self.view.flow, window);
         }
-        let mut painter =
-            Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
+        let mut painter = Painter::new(self, &moment, frame);
         painter.now(LayerKind::Heads.name(), &|pen| {
             heads::heads(pen, self, session, frame.now);
             heads::hidden_lanes(pen, self, session);
-            if self.told.is_some() && !self.shows_states() && !self.is_board() {
-                story::count(pen, self, &moment);
-            }
             heads::left_out(pen, self, &self.unplaced(session, frame));
         });
         let mut heads = painter.layers;
@@ -80,48 +72,7 @@ impl Layout {
         self.scene_of(&moment, heads, layers)
     }
 
-    pub(crate) fn scene_of_rows(&self, rows: &RowLayout, session: &dyn Session, frame: &Frame) -> Scene {
-        let related = self.related(session, frame.selected);
-        let moment = Moment { related: related.as_deref(), ..self.moment(session, frame.now) };
-        let window = frame.window.unwrap_or((0.0, self.event_layout.length));
-        let [mut body, mut heads] = [(); 2].map(|()| Painter {
-            layout: self,
-            moment: &moment,
-            frame,
-            window,
-            layers: Vec::new(),
-            words: Vec::new(),
-        });
-        let painter = RowPainter { layout: self, rows, moment: &moment };
-        match &self.tail.states {
-            Some(states) => {
-                body.now("episodes", &|pen| painter.ground(pen));
-                body.layers.extend(painter.states(states));
-                body.now(LayerKind::Headings.name(), &|pen| painter.texts(pen));
-            }
-            None => body.rows(&painter),
-        }
-        heads.now(LayerKind::Heads.name(), &|pen| {
-            match self.view.flow {
-                Flow::TopToBottom => feet::names(pen, self, session),
-                Flow::LeftToRight => heads::heads(pen, self, session, frame.now),
-            }
-            heads::hidden_lanes(pen, self, session);
-            heads::left_out(pen, self, &rows.pieces.unplaced);
-        });
-
-        if let Some(mut tail) = self.state_of(session, frame) {
-            if self.view.flow == Flow::TopToBottom {
-                let mut pen = Pen::new(self.view.flow);
-                feet::draw(&mut pen, self, &rows.feet, session, frame.now);
-                Rc::make_mut(&mut tail.shapes).extend(pen.shapes);
-            }
-            heads.layers.push(tail);
-        }
-        self.scene_of(&moment, heads.layers, body.layers)
-    }
-
-    fn scene_of(&self, moment: &Moment<'_>, heads: Vec<Layer>, layers: Vec<Layer>) -> Scene {
+    pub(super) fn scene_of(&self, moment: &Moment<'_>, heads: Vec<Layer>, layers: Vec<Layer>) -> Scene {
         let (width, height) = self.view.flow.xy(at(self.event_layout.length, self.lanes.size));
         Scene {
             width: width.ceil(),
@@ -136,17 +87,22 @@ impl Layout {
     }
 }
 
-struct Painter<'a> {
-    layout: &'a Layout,
-    moment: &'a Moment<'a>,
+pub(super) struct Painter<'a> {
+    pub layout: &'a Layout,
+    pub moment: &'a Moment<'a>,
     frame: &'a Frame,
     window: (f64, f64),
-    layers: Vec<Layer>,
+    pub layers: Vec<Layer>,
     /// Text layers, deferred until after the veil so that they stay readable.
     words: Vec<Layer>,
 }
 
-impl Painter<'_> {
+impl<'a> Painter<'a> {
+    pub fn new(layout: &'a Layout, moment: &'a Moment<'a>, frame: &'a Frame) -> Painter<'a> {
+        let window = frame.window.unwrap_or((0.0, layout.event_layout.length));
+        Painter { layout, moment, frame, window, layers: Vec::new(), words: Vec::new() }
+    }
+
     fn body(&mut self) {
         let (layout, moment) = (self.layout, self.moment);
         let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
@@ -157,21 +113,16 @@ impl Painter<'_> {
         let present = PresentLine::new(layout, moment).around(last_captions.as_deref());
         // The position along the axis at which drawing stops.
         let known = if hides { event_layout.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
-        let marked = self.layout.view.marked.map(Selected::Event);
-        let is_story = layout.told.is_some();
         if layout.window().is_some() {
-            self.now("episodes", &|pen| {
-                story::ground(pen, layout, moment, true);
-                axis::lanes_ahead(pen, layout, moment);
-            });
+            self.now("lanes-ahead", &|pen| axis::lanes_ahead(pen, layout, moment));
         }
         self.still(LayerKind::Cones.name(), 0, hides, true, &|pen| {
-            if let Some(related) = moment.related.filter(|related| Some(related.selected) != marked) {
+            if let Some(related) = moment.related.filter(|related| !layout.is_marked(related.selected)) {
                 cones::cones(pen, layout, moment.trace, related, moment.now);
             }
         });
         for chunk in chunks.clone() {
-            if !is_story && layout.ink.has(Ink::AXIS) {
+            if layout.ink.has(Ink::AXIS) {
                 self.on_axis(LayerKind::Axis.name(), chunk, &|pen| {
                     axis::numbers(pen, layout, (chunk, known))
                 });
@@ -194,12 +145,6 @@ impl Painter<'_> {
         let window = self.window;
         if !moment.session.sketch().annotations().is_empty() {
             self.now("sketch-annotations", &|pen| cut_lines::annotations(pen, layout, moment, window));
-        }
-        if is_story {
-            self.now("clocks", &|pen| {
-                clocks::draw(pen, layout, moment);
-                cut_lines::recorded(pen, layout, moment);
-            });
         }
         self.now("spans", &|pen| state::lanes::spans(pen, layout, moment, window));
         for chunk in chunks.clone() {
@@ -239,9 +184,6 @@ impl Painter<'_> {
             draw_latest_event(pen, layout, moment);
         });
         self.now("selection", &|pen| selection(pen, layout, moment));
-        if is_story {
-            self.now(LayerKind::Headings.name(), &|pen| story::headings(pen, layout, moment));
-        }
         if !is_sketch {
             self.now(LayerKind::Now.name(), &|pen| axis::now(pen, layout, moment));
         }
@@ -251,57 +193,6 @@ impl Painter<'_> {
                 present.labels(pen, chunk, Depth::Above);
             }
             present.last_labels(pen);
-        });
-    }
-
-    fn rows(&mut self, rows: &RowPainter<'_>) {
-        let Painter { layout, moment, .. } = *self;
-        let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
-        self.now("episodes", &|pen| {
-            rows.ground(pen);
-            rows.latest_outcome(pen);
-            axis::lanes_ahead(pen, layout, moment);
-        });
-        if let Some(related) = moment.related {
-            self.now(LayerKind::Cones.name(), &|pen| {
-                cones::cones(pen, layout, moment.trace, related, moment.now)
-            });
-        }
-        for chunk in layout.chunks_in(self.window) {
-            self.still("bands", chunk, true, false, &|pen| {
-                bands::draw(pen, moment, &layout.bands, event_layout, chunk)
-            });
-            self.still(LayerKind::Lanes.name(), chunk, true, false, &|pen| {
-                let marked = (&layout.lane_spans[..], &layout.stales[..]);
-                worldlines::chunk(pen, moment, (lanes, event_layout), marked, chunk, unit);
-            });
-        }
-        self.now(LayerKind::Arrows.name(), &|pen| {
-            clocks::draw(pen, layout, moment);
-            rows.meshes(pen);
-            rows.joins(pen);
-            rows.arrows(pen);
-            rows.in_flight(pen);
-        });
-        for chunk in layout.chunks_in(self.window) {
-            self.still("marks", chunk, true, true, &|pen| {
-                marks::chunk(pen, moment, (lanes, event_layout, &layout.folds), &[], chunk, unit);
-            });
-        }
-        self.now("faults", &|pen| rows.rings(pen));
-        self.now("selection", &|pen| selection(pen, layout, moment));
-        self.now(LayerKind::Labels.name(), &|pen| rows.texts(pen));
-    }
-
-    /// Draws a story's columns with states in place of lanes and marks.
-    fn states(&mut self, states: &StateColumnLayout) {
-        let Painter { layout, moment, .. } = *self;
-        self.now("episodes", &|pen| story::ground(pen, layout, moment, false));
-        self.layers.extend(states::layers(layout, states, moment.session, moment.now));
-        self.now(LayerKind::Headings.name(), &|pen| story::headings(pen, layout, moment));
-        self.now(LayerKind::Now.name(), &|pen| {
-            axis::now(pen, layout, moment);
-            pen.shapes.retain(|shape| !shape.has(Class::NowLine));
         });
     }
 
@@ -376,7 +267,7 @@ impl Painter<'_> {
     }
 
     /// Adds a cached layer. `by_now` and `by_selection` say whether it depends on the playhead and on the selection.
-    fn still(
+    pub fn still(
         &mut self,
         name: &'static str,
         chunk: usize,
@@ -391,7 +282,7 @@ impl Painter<'_> {
         self.cached(name, chunk, drawn, draw);
     }
 
-    fn cached(&mut self, name: &'static str, chunk: usize, drawn: LayerInputs, draw: &dyn Fn(&mut Pen)) {
+    pub fn cached(&mut self, name: &'static str, chunk: usize, drawn: LayerInputs, draw: &dyn Fn(&mut Pen)) {
         let key = (name, chunk as u32);
         let before = self.layout.cache.borrow().layers.get(&key).cloned();
         let shapes = match before {
@@ -412,7 +303,7 @@ impl Painter<'_> {
     }
 
     /// Adds a small layer that is redrawn for every frame.
-    fn now(&mut self, name: &'static str, draw: &dyn Fn(&mut Pen)) {
+    pub fn now(&mut self, name: &'static str, draw: &dyn Fn(&mut Pen)) {
         if let Some((drawn, _)) = self.layout.cache.borrow_mut().layers.get_mut(&(name, 0)) {
             drawn.now = None;
         }
@@ -425,7 +316,7 @@ impl Painter<'_> {
         self.layout.event_layout.chunks[chunk].times.is_some_and(|(first, last)| first <= now && now <= last)
     }
 
-    fn glow(&mut self) {
+    pub fn glow(&mut self) {
         let (layout, moment) = (self.layout, self.moment);
         let Some(cone) = &self.frame.glow else {
             return self.now(LayerKind::Glow.name(), &|_| {});
@@ -529,10 +420,11 @@ fn folded_message(
 }
 
 /// Highlights the selection in gold, and expands it if it is folded.
-fn selection(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
+pub(super) fn selection(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let Some(related) = moment.related else { return };
     let unit = layout.view.text_px / 12.0;
     match related.selected {
+        Selected::Event(id) if layout.is_story() && !moment.has_happened(id) => {}
         Selected::Event(id) => selected_event(pen, layout, moment, id, unit),
         Selected::Message(id) => selected_message(pen, layout, moment, related, id, unit),
     }

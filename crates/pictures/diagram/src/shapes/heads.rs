@@ -21,12 +21,8 @@ use crate::layout::names;
 use crate::shapes::pen::Pen;
 
 pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: Key) {
-    if !layout.has_heads() {
-        return;
-    }
-
     // The overview shows no timestamps, and uses this spot for its legend.
-    if layout.view.stamps == Stamps::Vector && !layout.is_overview() && !layout.shows_states() {
+    if layout.view.stamps == Stamps::Vector && !layout.is_overview() && !layout.is_story() {
         order_of_entries(pen, layout, session);
     }
     let rows = names::rows(session, &layout.lanes, &layout.view);
@@ -39,18 +35,20 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
     }
 }
 
-/// Lists the hidden lanes of a view with a focus, in the corner where a story shows its number of folded messages.
+/// Lists the hidden lanes of a view with a focus in the picture's corner.
 pub(crate) fn hidden_lanes(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
     let view = &layout.view;
     let hidden = layout.nodes.iter().filter(|node| view.focus.is_some() && view.hidden_nodes.contains(node));
     let names: Vec<String> = hidden.map(|node| name_of(session.scenario(), node)).collect();
-    // With vector timestamps, that corner shows the order of the vector's entries, which already names all nodes.
-    if names.is_empty() || view.stamps == Stamps::Vector {
+    // With vector timestamps, that corner shows the order of the vector's entries, which already names all nodes. A
+    // story without a margin has no corner.
+    if names.is_empty() || view.stamps == Stamps::Vector || layout.lanes.from == 0.0 {
         return;
     }
 
     let em = view.text_px;
     let (x, y, room) = match pen.flow {
+        Flow::LeftToRight if layout.is_story() => (0.9 * em, layout.lanes.from - em, layout.gutter),
         Flow::LeftToRight => (0.9 * em, layout.axis_across() + 1.5 * em, layout.gutter),
         Flow::TopToBottom => (0.4 * em, 1.5 * em, layout.lanes.from),
     };
@@ -73,12 +71,7 @@ pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
         count => format!("{count} texts"),
     };
     let em = layout.view.text_px;
-    let top = match (pen.flow, &layout.told) {
-        (Flow::LeftToRight, _) => em,
-        (Flow::TopToBottom, None) => layout.gutter - em * 1.8,
-        // Stay below a story's count of folded messages, which takes the top of this corner.
-        (Flow::TopToBottom, Some(_)) => layout.gutter - em * 1.3,
-    };
+    let top = if pen.flow == Flow::LeftToRight { em } else { (layout.gutter - em * 1.8).max(em) };
     for (row, line) in [count.as_str(), "left out"].into_iter().enumerate() {
         let words = PlacedText {
             x: em * 0.4,
@@ -92,7 +85,7 @@ pub(crate) fn left_out(pen: &mut Pen, layout: &Layout, texts: &[String]) {
 }
 
 /// Tints a lane's head in the colour of its place in the network.
-fn tint_place(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId) {
+pub(super) fn tint_place(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId) {
     let place = session.scenario().network.places.iter().position(|place| place.nodes.contains(&node));
     let Some((place, across)) = place.zip(layout.lanes.across(node)) else { return };
     let half = layout.lanes.gap / 2.0;
@@ -111,9 +104,6 @@ fn order_of_entries(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
     let text = layout.view.text_px;
     let whole = layout.vector_names(session);
     let (y, room) = match layout.view.flow {
-        // A story's count of folded messages takes the next line.
-        Flow::LeftToRight if layout.told.is_some() => (layout.lanes.size - text * 1.6, layout.gutter - text),
-        Flow::TopToBottom if layout.told.is_some() => (text * 1.1, layout.lanes.from),
         Flow::LeftToRight => (layout.axis_across() + text * 1.5, layout.gutter - text * 1.2),
         Flow::TopToBottom => (text * 1.5, layout.lanes.from),
     };
@@ -179,9 +169,10 @@ fn fit_host_name(layout: &Layout, session: &dyn Session, name: String, size: f64
 pub(super) fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
     // Show no role or fault in the head if the story draws them in each of its columns, or if the viewing node cannot
     // know them.
-    if layout.shows_states() || session.trace().is_in_fog(node, now) {
+    let has_columns = layout.tail.states.is_some();
+    if has_columns || session.trace().is_in_fog(node, now) {
         return Summary {
-            role: if layout.shows_states() { "" } else { "?" }.to_owned(),
+            role: if has_columns { "" } else { "?" }.to_owned(),
             hue: None,
             condition: Condition::Healthy,
             clock_error: String::new(),
@@ -209,7 +200,7 @@ pub(super) fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now:
             String::new()
         }
         Some(status) => session.role_words(status),
-        None if condition.is_down() && layout.told.is_some() => {
+        None if condition.is_down() && layout.is_story() => {
             lasting_role(trace, node, now).unwrap_or_default().to_owned()
         }
         None => String::new(),
@@ -318,9 +309,7 @@ fn draw_head_above(
     let is_whole = turns > 1 && !has_epoch && width(&summary.role, text) <= role_room;
     let (role, epoch) =
         if is_whole { (summary.role.as_str(), "") } else { split.unwrap_or(parts(&summary.role)) };
-    // In a story, stagger the roles from the second line on. A long role of the first lane reaches into the corner, and
-    // the web page has a button at the top of that corner.
-    let turn = (index + usize::from(layout.told.is_some())) % turns;
+    let turn = index % turns;
     let [role_y, last_y] = [turn, turns].map(|line| text * (2.8 + LINE * (line + rows - 1) as f64));
     let stale = format!("{epoch} {}", summary.condition.words()).trim_start().to_owned();
     let last = match summary.condition {
@@ -383,7 +372,7 @@ fn name_above(
     (first..).zip(lines).map(line).collect()
 }
 
-fn title(name: &str, summary: &Summary) -> String {
+pub(super) fn title(name: &str, summary: &Summary) -> String {
     let parts = [name, &summary.role, summary.condition.words(), &clock_label(&summary.clock_error)];
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
 }

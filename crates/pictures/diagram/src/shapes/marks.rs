@@ -88,11 +88,7 @@ pub(crate) fn event_mark(
     u: f64,
     more: &str,
 ) {
-    let u = if moment.focus.is_some_and(|focus| focus.events.contains(&id)) {
-        u * 1.2 * moment.scale(id)
-    } else {
-        u
-    };
+    let u = if moment.focus.is_some_and(|focus| focus.events.contains(&id)) { u * 1.2 } else { u };
     let key = id.to_string();
     let status = moment.trace.status(id.node, event.key);
     let epoch =

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::trace::{FateKind, Instant, Trace};
+use lightcone_sim::trace::{Instant, Trace};
 
 use crate::base::scene::Target;
 use crate::base::view::Selected;
@@ -13,7 +13,6 @@ use crate::content::focus::Marks;
 use crate::content::related::Related;
 use crate::layout::cache::Cache;
 use crate::layout::event_layout::Arrow;
-use crate::layout::story::SMALL;
 use crate::shapes::pen::Pen;
 
 pub(crate) struct Moment<'a> {
@@ -22,12 +21,10 @@ pub(crate) struct Moment<'a> {
     pub now: Key,
     /// Whether everything after `now` is omitted.
     pub hides_future: bool,
-    /// The moment after which a story's current column begins.
-    pub border: Key,
     pub related: Option<&'a Related>,
     /// If set, the focus rather than the selection decides which marks are dimmed.
     pub focus: Option<&'a Marks>,
-    /// The cache for `draw_once`, which all playhead positions on one board of a story share.
+    /// The cache for `draw_once`, which all playhead positions in one story share.
     pub finished: Option<&'a RefCell<Cache>>,
 }
 
@@ -40,9 +37,6 @@ pub(crate) enum Emphasis {
     InFocus,
     OutOfFocus,
     InStory,
-    OutOfStory,
-    /// A message in flight in a story.
-    OnItsWay,
 }
 
 impl Emphasis {
@@ -54,8 +48,6 @@ impl Emphasis {
             Emphasis::InFocus => " in-focus",
             Emphasis::OutOfFocus => " dim aside",
             Emphasis::InStory => " in-story",
-            Emphasis::OutOfStory => " dim aside in-story",
-            Emphasis::OnItsWay => " dim aside in-story on-its-way",
         }
     }
 
@@ -70,12 +62,9 @@ impl Moment<'_> {
         !self.hides_future || at <= self.now.instant()
     }
 
-    /// False if the event is spent, or lies in a hidden future. Compares keys, since events at the playhead's instant may still be
-    /// pending.
+    /// False if the event lies in a hidden future. Compares keys, since events at the playhead's instant may still be pending.
     pub fn shows_event(&self, id: EventId) -> bool {
-        let end = self.focus.and_then(|focus| focus.fleeting.get(&Target::Event(id)));
-        (!self.hides_future || self.trace.event(id).is_none_or(|event| event.key <= self.now))
-            && end.is_none_or(|&end| end > self.border)
+        !self.hides_future || self.trace.event(id).is_none_or(|event| event.key <= self.now)
     }
 
     /// False if the message is sent in a hidden future.
@@ -96,15 +85,6 @@ impl Moment<'_> {
         cache.borrow_mut().finished.insert(mark, pen.shapes[first..].to_vec());
     }
 
-    pub fn is_story(&self) -> bool {
-        self.focus.is_some_and(|focus| focus.is_story)
-    }
-
-    /// The factor for the size of an event's mark, and of its messages' heads and crosses.
-    pub fn scale(&self, id: EventId) -> f64 {
-        if self.focus.is_some_and(|focus| focus.narrow.contains(&id)) { SMALL } else { 1.0 }
-    }
-
     pub fn has_happened(&self, id: EventId) -> bool {
         self.trace.event(id).is_some_and(|event| event.key <= self.now)
     }
@@ -112,11 +92,7 @@ impl Moment<'_> {
     /// Whether a message is in flight: sent, but neither arrived nor lost.
     pub fn is_under_way(&self, arrow: &Arrow) -> bool {
         let now = self.now.instant();
-        // In a story, the present instant covers a range of the axis, so a message lost at this instant already shows
-        // its cross.
-        let is_lost =
-            arrow.over == now && matches!(arrow.fate, FateKind::Cut | FateKind::Dropped) && self.is_story();
-        if arrow.sent > now || arrow.over < now || is_lost || arrow.is_in_fog {
+        if arrow.sent > now || arrow.over < now || arrow.is_in_fog {
             return false;
         }
         let sender = EventId { node: arrow.id.node, index: arrow.event };
@@ -144,14 +120,10 @@ impl Moment<'_> {
     pub fn arrow_emphasis(&self, arrow: &Arrow) -> Emphasis {
         if let Some(focus) = self.focus {
             return match (focus.messages.contains(&arrow.id), focus.is_story) {
-                // Draw all messages in flight alike, so that their weight does not reveal which will lead to an
-                // outcome.
-                (_, true) if self.is_under_way(arrow) && !focus.is_authored => Emphasis::OnItsWay,
                 (true, true) => Emphasis::InStory,
                 (true, false) => Emphasis::InFocus,
                 (false, _) if focus.context.contains(&arrow.id) => Emphasis::Normal,
-                (false, true) => Emphasis::OutOfStory,
-                (false, false) => Emphasis::OutOfFocus,
+                (false, _) => Emphasis::OutOfFocus,
             };
         }
         match self.related {

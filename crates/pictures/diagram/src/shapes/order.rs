@@ -57,16 +57,11 @@ impl Layout {
         cones(&mut pen, self, session.trace(), &related, now);
         bands.shapes = Rc::new(std::mem::take(&mut pen.shapes));
 
-        // Remove the times below a story's columns, since the legend takes their row.
-        for headings in layers.iter_mut().filter(|layer| layer.is(LayerKind::Headings)) {
-            Rc::make_mut(&mut headings.shapes).retain(|shape| !shape.has(Class::AxisNumber));
-        }
-
         let em = self.view.text_px;
         let is_drawn = |id: EventId| {
             let is_hidden =
                 self.view.hide_future && id.index > session.trace().node_count_until(id.node, now);
-            !is_hidden && (self.told.is_none() || self.draws(session.trace(), Selected::Event(id)))
+            !is_hidden && (!self.is_story() || self.draws(session.trace(), Selected::Event(id)))
         };
         let mut taken = obstacles(layers);
         for (id, name) in answer.names.iter().filter(|(id, name)| session.caption(*id) != Some(name)) {
@@ -131,7 +126,7 @@ impl Layout {
         let half = flow.place(size.half.0 + 2.0, size.half.1 + 2.0);
         let far = self.lanes.size - half.across;
         let rows = match flow {
-            Flow::LeftToRight if self.told.is_some() => {
+            Flow::LeftToRight if self.is_story() => {
                 vec![far, self.lanes.to - half.across, self.lanes.from + half.across]
             }
             Flow::LeftToRight => {

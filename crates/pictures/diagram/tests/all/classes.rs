@@ -10,11 +10,20 @@ use lightcone_sim::{Ns, Scenario, Session};
 use crate::common::{SPACE, raft, run, troubled};
 
 /// The classes without a rule in any stylesheet.
-const UNSTYLED: &[Class] = &[Class::Held, Class::Dropped, Class::Cut, Class::LeftOut, Class::ForAuthor];
+const UNSTYLED: &[Class] = &[
+    Class::Delivered,
+    Class::Wall,
+    Class::Held,
+    Class::Dropped,
+    Class::Cut,
+    Class::LeftOut,
+    Class::ForAuthor,
+];
 
 /// The classes and layers that the scenes below lack. All code that draws them takes their text from the enums.
 const RARE_CLASSES: &[Class] = &[
     Class::Byzantine,
+    Class::Gate,
     Class::Note,
     Class::Violation,
     Class::Call,

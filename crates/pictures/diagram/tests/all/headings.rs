@@ -1,6 +1,5 @@
 //! The headings that protocols declare: the stories that they tell, and their truth.
 
-use lightcone_diagram::{Frame, Geometry, Layout, Space, Telling, View, shapes};
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::program;
@@ -9,7 +8,7 @@ use lightcone_sim::story::{Part, Story};
 use lightcone_sim::{NodeId, Ns, Scenario, Session};
 use serde_json::{Value, json};
 
-use crate::common::{SPACE, is, run};
+use crate::common::run;
 use crate::judge::Moment;
 
 /// Two seconds with two clients, in which only the script makes calls.
@@ -357,30 +356,4 @@ fn a_heading_keeps_its_authors_words_even_if_they_spell_a_call() {
     let scenario = with(Scenario { until: Ns::s(1), ..scenario }, call("100ms", "c1", "get x", "A"));
     let session = run(scenario);
     assert_eq!(declared(&*session)[0].1, "A may get x later");
-}
-
-#[test]
-fn the_squeezed_headings_of_a_failure_break_no_word() {
-    let session = run(minority("raft"));
-    let story = Story::of(session.trace());
-    let end = Key::end_of(session.scenario().until);
-    let unfolded = story.episodes(end).iter().map(|episode| episode.event()).collect();
-    let view = View { unfolded, ..View::default() };
-    let mut telling = Telling::at(end);
-    telling.failure = Some(end);
-
-    let mut has_ellipsis = false;
-    for along_px in [360.0, 480.0, 640.0] {
-        let layout = Layout::story(None, &*session, &story, &telling, &view, Space { along_px, ..SPACE });
-        let titles = layout.columns().iter().map(|column| &column.heading.title);
-        let words: Vec<&str> = titles.flat_map(|title| title.split_whitespace()).chain(["…"]).collect();
-
-        let scene = layout.scene(&*session, &Frame::at(end));
-        for shape in shapes(&scene).filter(|shape| is(shape, "episode-title")) {
-            let Geometry::Text { content, .. } = &shape.geometry else { continue };
-            assert!(content.split(' ').all(|word| words.contains(&word)), "“{content}” in {along_px} px");
-            has_ellipsis |= content.ends_with('…');
-        }
-    }
-    assert!(has_ellipsis, "no column is squeezed");
 }

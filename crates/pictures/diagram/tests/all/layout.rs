@@ -276,7 +276,10 @@ fn a_place_finds_its_time_lane_and_mark_again() {
         assert_eq!(layout.lane_at(across + 3.0), Some(node));
         let event = session.trace().order()[12];
         let (x, y) = layout.event_at(event).expect("it is shown");
-        assert_eq!(layout.nearest(&*session, x + 1.0, y + 1.0, 8.0), Some(Target::Event(event)));
+        assert_eq!(
+            layout.nearest(&*session, Key::START, (x + 1.0, y + 1.0), 8.0),
+            Some(Target::Event(event))
+        );
     }
 }
 

@@ -1,4 +1,4 @@
-//! A story whose columns show the nodes' states.
+//! A story that shows the nodes' states at each outcome.
 
 use lightcone_diagram::{AUTO_STATE, Flow, Frame, Layout, Space, Telling, View, audit};
 use lightcone_sim::Ns;
@@ -9,6 +9,7 @@ use crate::common::{SPACE, count, layer, run};
 #[test]
 fn every_protocol_with_state_at_the_lanes_ends_has_legible_states() {
     let phone = Space { across_px: 390.0, along_px: 640.0, ..SPACE };
+    let desk = Space { across_px: 1256.0, along_px: 510.0, ..SPACE };
     let mut faults = Vec::new();
     for entry in lightcone_protocols::all() {
         let mut scenario = (entry.scenario)(None);
@@ -17,7 +18,9 @@ fn every_protocol_with_state_at_the_lanes_ends_has_legible_states() {
         let story = Story::of(session.trace());
         let Some(&now) = story.main_beats().last().filter(|_| !story.is_empty()) else { continue };
 
-        for (flow, space) in [(Flow::LeftToRight, SPACE), (Flow::TopToBottom, phone)] {
+        for (flow, space) in
+            [(Flow::LeftToRight, SPACE), (Flow::TopToBottom, desk), (Flow::TopToBottom, phone)]
+        {
             let view = View { flow, state: Some(vec![AUTO_STATE.to_owned()]), ..View::default() };
             let mut telling = Telling::at(now);
             let messages = Layout::story(None, session, &story, &telling, &view, space);

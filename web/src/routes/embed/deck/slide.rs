@@ -33,7 +33,7 @@ pub fn html(slide: &Slide, content: &Content) -> Html {
                 <p class="deck-sign">{ slide.sign.clone() }</p>
                 <h1>{ &slide.title }</h1>
             </header>
-            <div class="deck-figure" hidden={slide.figure.is_none()}>
+            <div class="deck-figure" ~style={slide.figure.as_ref().map(|it| format!("--width: {}px", it.size.0)).unwrap_or_default()} hidden={slide.figure.is_none()}>
                 { slide.figure.as_ref().map(|figure| Html::from_html_unchecked(figure.inline_svg().into())) }
             </div>
             <div class="deck-text">

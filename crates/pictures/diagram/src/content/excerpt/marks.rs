@@ -7,18 +7,21 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{EventKind, Trace};
 
-use super::{Mesh, Span};
+use super::{Mesh, Span, Wanted};
 use crate::base::ink::Ink;
 use crate::base::view::View;
 use crate::content::background::broadcast;
-use crate::content::borders::{after_outcome, end_of_move};
-use crate::content::cast::{Cast, MESSAGES, NEVER, Reason, Thread, handler, key_of, sent};
+use crate::content::borders::{after_outcome, end_of_move, timeouts};
+use crate::content::cast::{Cast, MESSAGES, NEVER, Reason, Thread, events_between, handler, key_of, sent};
+use crate::content::focus::Marks;
 use crate::content::waits::{Wait, waits};
 
 /// Episodes can overlap in time, so a section looks for its marks in so many episodes before and after its own.
 const NEIGHBOURS: usize = 2;
 /// The most messages that are drawn in flight at the end of an excerpt.
 const MAX_UNFINISHED: usize = 5;
+/// The most steps that a section draws besides the marks of its episodes.
+const MAX_STEPS: usize = 300;
 
 #[derive(Default)]
 pub(super) struct Chosen {
@@ -30,6 +33,10 @@ pub(super) struct Chosen {
     pub meshes: Vec<Mesh>,
     /// The messages of all `meshes`.
     meshed: Set<MsgId>,
+}
+
+fn changes_links(kind: EventKind) -> bool {
+    matches!(kind, EventKind::Cut | EventKind::Heal)
 }
 
 /// Cuts a span at `borders`.
@@ -51,8 +58,8 @@ pub(crate) fn borders(session: &dyn Session, story: &Story, ink: Ink, span: Span
 }
 
 impl Chosen {
-    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, spans: &[Span]) -> Chosen {
-        let trace = session.trace();
+    pub fn of(session: &dyn Session, story: &Story, wanted: Wanted<'_>, spans: &[Span]) -> Chosen {
+        let (trace, Wanted { view, ink, subjects, .. }) = (session.trace(), wanted);
         let mut chosen = Chosen::default();
         let Some(last) = spans.last() else { return chosen };
         let episodes = story.episodes(last.end);
@@ -76,13 +83,21 @@ impl Chosen {
             cast.add_extras(session, story, after, episodes[own.clone()].iter().map(|it| it.rank()).max());
             chosen.add_meshes(session, view, &cast);
             chosen.add_section(session, &cast, &episodes[own], end);
+            if ink.has(Ink::BACKGROUND) && after >= last.after {
+                chosen.add_steps(session, story, Span { after, end });
+            }
+        }
+        for subjects in subjects.iter() {
+            let has_dot = |&&id: &&EventId| trace.event(id).is_some_and(|it| !changes_links(it.kind));
+            chosen.events.extend(subjects.events.iter().filter(has_dot).map(|&id| (key_of(trace, id), id)));
+            chosen.messages.extend(subjects.messages.iter().copied());
         }
 
         let ends = chosen.waits.iter().flat_map(|wait| [wait.set, wait.end]);
         chosen.events.extend(ends.map(|id| (key_of(trace, id), id)).collect::<Vec<_>>());
         chosen.complete(session, view, spans, last.end);
         chosen.add_folded_senders(trace, spans);
-        chosen.thin_unfinished(trace, last.end);
+        chosen.thin_unfinished(trace, subjects, last.end);
         chosen
     }
 
@@ -119,7 +134,7 @@ impl Chosen {
         let replies: Set<_> = cast.strong.iter().filter_map(|&id| kind(id)).collect();
 
         for (&at, &(event, reason)) in cast.events.iter() {
-            if trace.event(event).is_some_and(|it| matches!(it.kind, EventKind::Cut | EventKind::Heal)) {
+            if trace.event(event).is_some_and(|it| changes_links(it.kind)) {
                 self.link_changes.push(at);
                 continue;
             }
@@ -136,6 +151,30 @@ impl Chosen {
             };
             let messages = trace.received_at(event).chain(sent(trace, event).take(MESSAGES));
             self.messages.extend(messages.filter(|&id| cast.strong.contains(&id) || is_of_round(id)));
+        }
+    }
+
+    /// Adds each event of a section that a reader can step to, with its messages. Leaves out those for which a band or a count
+    /// of timeouts stands.
+    fn add_steps(&mut self, session: &dyn Session, story: &Story, Span { after, end }: Span) {
+        let trace = session.trace();
+        let repeats = trace.nodes().iter().flat_map(|node| timeouts(trace, node, after, end).skip(1));
+        let repeats: Vec<EventId> = repeats.filter_map(|at| trace.last_event(at)).collect();
+        let is_step = |&id: &EventId| {
+            let is_silent = |kind| matches!(kind, EventKind::Boot) && trace.sends(id).is_empty();
+            trace.event(id).is_some_and(|it| it.kind.is_activation() && !is_silent(it.kind))
+                && !story.is_routine(session, id)
+                && repeats.iter().all(|&timeout| !story.are_of_one_wave(timeout, id))
+        };
+
+        for id in events_between(trace, after, end).iter().copied().filter(is_step).take(MAX_STEPS) {
+            let is_news =
+                |id: &MsgId| !self.meshed.contains(id) && session.message(*id).is_some_and(|it| !it.routine);
+            let messages: Vec<MsgId> = sent(trace, id).take(MESSAGES).filter(is_news).collect();
+            if !messages.is_empty() || trace.received_at(id).all(|id| !self.meshed.contains(&id)) {
+                self.events.insert(key_of(trace, id), id);
+                self.messages.extend(messages);
+            }
         }
     }
 
@@ -187,10 +226,13 @@ impl Chosen {
     }
 
     /// Leaves out the messages that are still in flight at the end, if they are many. They would bury the last outcome.
-    fn thin_unfinished(&mut self, trace: &Trace, end: Key) {
+    fn thin_unfinished(&mut self, trace: &Trace, subjects: Option<&Marks>, end: Key) {
         let is_unfinished = |&id: &MsgId| {
             let is_free = trace.message(id).is_some_and(|it| !it.is_held() && (!it.by_hand || id.is_copy()));
-            is_free && handler(trace, id, NEVER).is_some_and(|event| key_of(trace, event) > end)
+            let is_subject = subjects.is_some_and(|it| it.messages.contains(&id));
+            is_free
+                && !is_subject
+                && handler(trace, id, NEVER).is_some_and(|event| key_of(trace, event) > end)
         };
         if self.messages.iter().filter(|id| is_unfinished(id)).count() > MAX_UNFINISHED {
             self.messages = self.messages.iter().copied().filter(|id| !is_unfinished(id)).collect();

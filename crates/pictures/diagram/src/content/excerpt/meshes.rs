@@ -23,6 +23,8 @@ pub(crate) struct Mesh {
     /// The senders and the receivers.
     pub nodes: Set<NodeId>,
     pub words: String,
+    /// The moment at which its first message is sent.
+    pub begins: Key,
 }
 
 impl Mesh {
@@ -58,10 +60,13 @@ impl Mesh {
             count => format!("{count} nodes"),
         };
         let words = format!("{}: from {who} to all", phase.label);
+        let senders = phase.messages.iter().filter_map(|&id| trace.sender(id));
+        let begins = senders.map(|event| key_of(trace, event)).fold(at, Key::min);
         (phase.is_mesh() && is_plain && is_one_wave && is_whole).then_some(Mesh {
             messages: phase.messages,
             nodes,
             words,
+            begins,
         })
     }
 

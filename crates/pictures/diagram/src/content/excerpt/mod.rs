@@ -1,6 +1,7 @@
 //! The part of a story that one picture tells: its events, messages and sentences, in the run's order. Every text has
 //! its words here, before anything has a position.
 
+mod durations;
 mod marks;
 mod meshes;
 mod sentences;
@@ -14,6 +15,7 @@ use lightcone_sim::story::Story;
 use lightcone_sim::trace::FateKind;
 use lightcone_sim::{NodeId, Session};
 
+pub(crate) use self::durations::{Call, Lasting};
 use self::marks::Chosen;
 pub(crate) use self::marks::{borders, sections};
 pub(crate) use self::meshes::Mesh;
@@ -21,7 +23,8 @@ pub(crate) use self::states::States;
 use crate::base::ink::Ink;
 use crate::base::view::{Labels, View};
 use crate::content::borders::end_of_move;
-use crate::content::cast::{NEVER, handler, key_of};
+use crate::content::cast::{NEVER, handler, holds_all, key_of};
+use crate::content::focus::{Marks, edit_of, edited};
 use crate::content::waits::Wait;
 
 /// A message is late if more than so many other marks lie between its two ends.
@@ -40,13 +43,27 @@ impl Span {
     }
 }
 
-#[derive(Debug)]
+/// What an excerpt is asked to have, besides the outcomes and their messages.
+#[derive(Clone, Copy)]
+pub(crate) struct Wanted<'a> {
+    pub view: &'a View,
+    pub ink: Ink,
+    /// The marks of the view's focus.
+    pub subjects: Option<&'a Marks>,
+    pub has_headings: bool,
+}
+
+#[derive(Debug, Default)]
 pub(crate) struct Excerpt {
     /// Sorted by their moments.
     pub items: Vec<(Key, Item)>,
     pub messages: Map<MsgId, Message>,
     pub notes: Map<EventId, Vec<Note>>,
     pub waits: Vec<Wait>,
+    pub calls: Vec<Call>,
+    pub lasting: Vec<Lasting>,
+    /// The moment of a failure. Its event has a ring.
+    pub failure: Option<Key>,
 }
 
 #[derive(Debug)]
@@ -88,6 +105,20 @@ pub(crate) struct Sentence {
     pub tally: Option<(EventId, Picture)>,
     /// The moment from which it is true. `None` for that of its item.
     pub from: Option<Key>,
+    /// The time of its outcome, if the picture argues with times.
+    pub time: String,
+    pub outcome: Option<Told>,
+    /// The wordings that are true before `from`, in order. An episode's heading grows with its outcomes.
+    pub earlier: Vec<Sentence>,
+}
+
+/// The episode that a sentence tells.
+#[derive(Clone, Debug)]
+pub(crate) struct Told {
+    /// The moment of its first outcome.
+    pub episode: Key,
+    pub event: EventId,
+    pub heading: String,
 }
 
 /// A text beside a lane, level with an event.
@@ -116,15 +147,15 @@ pub(crate) struct Message {
 
 impl Excerpt {
     /// The excerpt of `spans`, which are in order. All before and between them is folded away.
-    pub fn of(session: &dyn Session, story: &Story, view: &View, ink: Ink, spans: &[Span]) -> Excerpt {
-        let trace = session.trace();
+    pub fn of(session: &dyn Session, story: &Story, wanted: Wanted<'_>, spans: &[Span]) -> Excerpt {
+        let (trace, view) = (session.trace(), wanted.view);
         let end = spans.last().map_or(Key::START, |last| last.end);
-        let chosen = Chosen::of(session, story, view, ink, spans);
+        let chosen = Chosen::of(session, story, wanted, spans);
         let mut items: Vec<(Key, Item)> = spans.iter().flat_map(|&it| sentences::moves(trace, it)).collect();
         items.extend(
             sentences::vector_legend(session, view).zip(spans.first()).map(|(it, span)| (span.after, it)),
         );
-        items.extend(sentences::folds(session, story, spans));
+        items.extend(sentences::folds(session, story, spans).into_iter().filter(|_| wanted.has_headings));
 
         // Marks from within a fold all stand at its end, but keep their order.
         let mut marks = Vec::new();
@@ -137,19 +168,20 @@ impl Excerpt {
         items.extend(marks.into_iter().map(|(at, item)| (first_shown(spans, at), item)));
         items.extend(chosen.link_changes.iter().map(|&at| (at, Item::Links)));
 
-        let mut excerpt = Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() };
-        excerpt.add_messages(session, view, &chosen, spans, end);
+        let mut excerpt = Excerpt { items, ..Excerpt::default() };
+        excerpt.add_messages(session, wanted, &chosen, spans, end);
         sorted::sort_by_key(&mut excerpt.items, |(at, _)| *at);
-        spans.iter().for_each(|&span| excerpt.add_sentences(session, story, ink, span));
+        spans.iter().for_each(|&span| excerpt.add_sentences(session, story, wanted, span));
         spans.iter().for_each(|&span| excerpt.add_repeats(session, &chosen, span));
-        excerpt.add_notes(session, view, ink, &chosen);
+        excerpt.add_durations(session, story, &chosen, end);
+        excerpt.add_notes(session, wanted, &chosen);
         Excerpt { waits: chosen.waits, ..excerpt }
     }
 
     fn add_messages(
         &mut self,
         session: &dyn Session,
-        view: &View,
+        Wanted { view, ink, .. }: Wanted<'_>,
         chosen: &Chosen,
         spans: &[Span],
         end: Key,
@@ -164,6 +196,14 @@ impl Excerpt {
             let sender = trace.sender(id).filter(|&event| chosen.has(trace, event));
             let handler = handler(trace, id, end);
             let sent = sender.map_or(Key::START, |event| first_shown(spans, key_of(trace, event)));
+            // A reader who chooses each message has a button for each one that waits.
+            if ink.has(Ink::PLAYHEAD)
+                && record.is_held()
+                && holds_all(trace, sent)
+                && trace.viewer().is_none()
+            {
+                continue;
+            }
             // A message that is only on its way when the next move begins is drawn whole.
             let is_held_back = record.by_hand && record.fate.kind != FateKind::ToCrashed || record.is_held();
             let last = if is_held_back { end_of_move(trace, sent).min(end) } else { end };
@@ -226,9 +266,11 @@ fn words_of(session: &dyn Session, view: &View, id: MsgId) -> String {
     };
     let trace = session.trace();
     let is_altered = (0..id.copy).any(|copy| trace.replaced_by(MsgId { copy, ..id }) == Some(id));
-    match (is_altered, id.is_copy()) {
-        (true, _) => format!("altered: {words}"),
-        (_, true) => format!("copy: {words}"),
-        _ => words,
-    }
+    let is_edited = view.focus.iter().flat_map(edited).any(|it| it == id);
+    let change = match (is_altered, id.is_copy()) {
+        (true, _) => Some("altered"),
+        (_, true) => Some("copy"),
+        _ => edit_of(trace, id).filter(|_| is_edited),
+    };
+    change.map(|change| format!("{change}: {words}")).unwrap_or(words)
 }

@@ -7,18 +7,23 @@ use lightcone_sim::scenario::moves::PlayedMove;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{Cause, EventKind, Trace};
+use lightcone_sim::words::clock;
 use lightcone_sim::{Action, NodeId, Session};
 
 use super::marks::{Chosen, sections};
-use super::{Excerpt, Item, Note, Sentence, Span};
+use super::{Excerpt, Item, Note, Sentence, Span, Told, Wanted};
 use crate::base::ink::Ink;
 use crate::base::view::{Stamps, View};
 use crate::content::borders::timeouts;
 use crate::content::cast::{key_of, sent};
 use crate::content::event_words;
 use crate::content::names::{name_of, name_of_cut};
+use crate::content::sides::story_nodes;
 use crate::content::stamps::stamp;
-use crate::content::state::decisions::decisions_at;
+use crate::content::state::decisions::{counts_of_viewer, decisions_at};
+
+/// The most wordings that a sentence has before its last.
+const MAX_WORDINGS: usize = 12;
 
 /// The moves that act within a span. Those that begin together share a title.
 pub(super) fn moves(trace: &Trace, Span { after, end }: Span) -> impl Iterator<Item = (Key, Item)> {
@@ -35,9 +40,15 @@ pub(super) fn moves(trace: &Trace, Span { after, end }: Span) -> impl Iterator<I
     })
 }
 
+/// The nodes that have an entry in a vector clock: all but the clients that have no lane.
+fn vector_nodes(trace: &Trace, view: &View) -> impl Iterator<Item = NodeId> + use<> {
+    let shown = story_nodes(trace, view);
+    trace.nodes().iter().filter(move |node| !node.is_client() || shown.contains(node))
+}
+
 /// The line that says which entry of a vector clock is whose.
 pub(super) fn vector_legend(session: &dyn Session, view: &View) -> Option<Item> {
-    let names = session.trace().nodes().iter().map(|node| name_of(session.scenario(), node));
+    let names = vector_nodes(session.trace(), view).map(|node| name_of(session.scenario(), node));
     let detail = format!("vector clocks: [{}]", Vec::from_iter(names).join(" "));
     (view.stamps == Stamps::Vector).then(|| Item::Sentence(Sentence { detail, ..Sentence::default() }))
 }
@@ -59,10 +70,16 @@ pub(super) fn folds(session: &dyn Session, story: &Story, spans: &[Span]) -> Vec
 }
 
 impl Excerpt {
-    pub(super) fn add_sentences(&mut self, session: &dyn Session, story: &Story, ink: Ink, span: Span) {
-        let (trace, Span { after, end }) = (session.trace(), span);
+    pub(super) fn add_sentences(
+        &mut self,
+        session: &dyn Session,
+        story: &Story,
+        wanted: Wanted<'_>,
+        span: Span,
+    ) {
+        let (trace, ink, Span { after, end }) = (session.trace(), wanted.ink, span);
         // The titles of moves name their faults and their changes of the load.
-        let has_titles = ink.has(Ink::MOVE_COLUMNS);
+        let has_titles = ink.has(Ink::MOVE_TITLES);
         for entry in session.scenario().script.iter().filter(|_| !has_titles) {
             let at = Key::end_of(entry.at);
             if let (Action::Load { percent, .. }, true) = (&entry.action, span.has(at)) {
@@ -79,25 +96,47 @@ impl Excerpt {
         }
 
         let episodes = story.episodes(end);
-        for &episode in episodes.iter().filter(|it| it.end() > after) {
+        for &episode in episodes.iter().filter(|it| it.end() > after && wanted.has_headings) {
             let at = Some(key_of(trace, episode.event())).filter(|&at| at >= episode.first() && at > after);
-            self.add_sentence(at.unwrap_or(episode.end()), of_episode(session, episode));
+            let mut sentence = of_episode(session, story, episode);
+            if ink.has(Ink::TIMES | Ink::AXIS) {
+                sentence.time = clock(episode.moment(session).at);
+            }
+            self.add_sentence(at.unwrap_or(episode.end()), sentence);
+        }
+
+        // A run as one node sees it has no stalls, which would show a count that falls short.
+        for (event, count) in
+            counts_of_viewer(session, self.events().filter(|&id| span.has(key_of(trace, id))))
+        {
+            let detail = format!("{}: {}", name_of(session.scenario(), event.node), count.name);
+            self.add_sentence(
+                key_of(trace, event),
+                Sentence { detail, tally: Some((event, count)), ..Sentence::default() },
+            );
         }
     }
 
-    /// Counts the timeouts of each move that are not drawn, in one sentence for each server.
+    /// Counts the timeouts of each move that are not drawn, in one sentence for each series of a server.
     pub(super) fn add_repeats(&mut self, session: &dyn Session, chosen: &Chosen, span: Span) {
         let trace = session.trace();
         let moves = trace.move_columns().map(|moves| moves[0].just_before());
         for part in sections(span, moves.filter(|&at| span.after < at && at < span.end).collect()) {
             for node in trace.nodes().iter() {
                 let all: Vec<Key> = timeouts(trace, node, part.after, part.end).collect();
-                let drawn = all.iter().rposition(|at| chosen.events.contains_key(at));
-                let [_, .., last] = all[drawn.map_or(0, |index| index + 1)..] else { continue };
-                let count = all.len() - drawn.map_or(0, |index| index + 1);
-                let more = if drawn.is_some() { " more" } else { "" };
-                let detail = format!("{} times out {count}{more} times", name_of(session.scenario(), node));
-                self.add_sentence(last, Sentence { detail, ..Sentence::default() });
+                let is_drawn = |at: &Key| chosen.events.contains_key(at);
+                for repeats in all.chunk_by(|one, next| is_drawn(one) == is_drawn(next)) {
+                    let &[first, .., last] = repeats else { continue };
+                    if !is_drawn(&first) {
+                        let more = if first > all[0] { " more" } else { "" };
+                        let detail = format!(
+                            "{} times out {}{more} times",
+                            name_of(session.scenario(), node),
+                            repeats.len()
+                        );
+                        self.add_sentence(last, Sentence { detail, ..Sentence::default() });
+                    }
+                }
             }
         }
     }
@@ -114,8 +153,8 @@ impl Excerpt {
         }
     }
 
-    pub(super) fn add_notes(&mut self, session: &dyn Session, view: &View, ink: Ink, chosen: &Chosen) {
-        let trace = session.trace();
+    pub(super) fn add_notes(&mut self, session: &dyn Session, wanted: Wanted<'_>, chosen: &Chosen) {
+        let (trace, Wanted { view, ink, subjects, .. }) = (session.trace(), wanted);
         let mut clocks = None;
         let outcomes = self.items.iter().filter_map(|(_, item)| match item {
             Item::Event(id, sentences) if !sentences.is_empty() => Some(*id),
@@ -136,10 +175,14 @@ impl Excerpt {
                 _ => None,
             });
 
+            // A remark that quotes an outcome would repeat its sentence.
+            let is_news = |(_, words): &&(EventId, String)| self.headings().all(|it| it != words);
+            let remarks = subjects.into_iter().flat_map(|it| &it.remarks).filter(is_news);
+
             // An arrow from a node to itself is too short to carry its label.
             let own =
                 trace.received_at(id).filter(|it| it.node == id.node).filter_map(|it| self.messages.get(&it));
-            let all = stamp(session, &mut clocks, id, view.stamps, trace.nodes().iter())
+            let all = stamp(session, &mut clocks, id, view.stamps, vector_nodes(trace, view))
                 .map(|words| ("stamp", words))
                 .into_iter()
                 .chain(cause)
@@ -147,6 +190,13 @@ impl Excerpt {
                 .chain(self.call_words(session, ink, id).map(|words| ("label client", words)))
                 .chain(event_words::deletion(session, id).map(|words| ("fault-word", words)))
                 .chain(event_words::reading(session, id, true).filter(|_| has_effect))
+                .chain(
+                    self.lasting
+                        .iter()
+                        .filter(|it| it.begin == id)
+                        .map(|it| ("state-text", it.words.clone())),
+                )
+                .chain(remarks.filter(|(event, _)| *event == id).map(|(_, words)| ("remark", words.clone())))
                 .chain(pinned);
             let notes: Vec<Note> = all.map(|(class, words)| note(session, id.node, class, words)).collect();
             self.notes.extend((!notes.is_empty()).then_some((id, notes)));
@@ -158,6 +208,11 @@ impl Excerpt {
         }
     }
 
+    fn headings(&self) -> impl Iterator<Item = &String> {
+        let sentences = self.items.iter().flat_map(|(_, item)| item.sentences());
+        sentences.filter_map(|it| Some(&it.outcome.as_ref()?.heading))
+    }
+
     /// The call that begins at an event, or the result that it returns, unless an arrow or a move's title says so.
     fn call_words(&self, session: &dyn Session, ink: Ink, id: EventId) -> Option<String> {
         let trace = session.trace();
@@ -167,7 +222,7 @@ impl Excerpt {
         let says = |id: MsgId, words: &str| self.messages.get(&id).is_some_and(|it| it.words.contains(words));
 
         if call.invoked == id.index {
-            let is_told = ink.has(Ink::MOVE_COLUMNS) || sent(trace, id).any(|id| says(id, &request));
+            let is_told = ink.has(Ink::MOVE_TITLES) || sent(trace, id).any(|id| says(id, &request));
             return (!is_told).then_some(request);
         }
         let answer = answer.filter(|it| call.returned == Some(id.index) && it != "ok")?;
@@ -180,7 +235,19 @@ fn note(session: &dyn Session, node: NodeId, class: &'static str, words: String)
     Note { node, class, words, sentence: Sentence { detail, ..Sentence::default() } }
 }
 
-pub(super) fn of_episode(session: &dyn Session, episode: Episode<'_>) -> Sentence {
+/// An episode's sentence, with its wordings at the outcomes before the last one that it names.
+pub(super) fn of_episode(session: &dyn Session, story: &Story, episode: Episode<'_>) -> Sentence {
+    let last = wording(session, episode);
+    let moments = episode.events().map(|id| key_of(session.trace(), id)).chain([episode.first()]);
+    let moments: Set<Key> = moments.filter(|&at| episode.first() <= at && Some(at) < last.from).collect();
+    let moments = moments.iter().skip(moments.len().saturating_sub(MAX_WORDINGS));
+    let mut earlier: Vec<Sentence> =
+        moments.filter_map(|&at| Some(wording(session, story.episodes(at).pop()?))).collect();
+    earlier.dedup_by(|next, one| next.from <= one.from);
+    Sentence { earlier, ..last }
+}
+
+fn wording(session: &dyn Session, episode: Episode<'_>) -> Sentence {
     let heading = episode.heading(session);
     let whole = heading.to_string();
     let title = whole[..whole.len() - heading.detail.len()].trim_end().to_owned();
@@ -193,7 +260,9 @@ pub(super) fn of_episode(session: &dyn Session, episode: Episode<'_>) -> Sentenc
         Some(violation) => (heading.title, session.scenario().named(violation.text.clone())),
         None => (title, heading.detail),
     };
-    Sentence { title, detail, is_violation, tally, from: Some(episode.moment(session).min(episode.end())) }
+    let from = Some(episode.moment(session).min(episode.end()));
+    let outcome = Some(Told { episode: episode.first(), event: episode.event(), heading: whole });
+    Sentence { title, detail, is_violation, tally, from, outcome, ..Sentence::default() }
 }
 
 /// The name of the timer that fires at an event, unless a move has fired it.

@@ -2,7 +2,7 @@
 
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
-use lightcone_sim::sorted::{self, Map};
+use lightcone_sim::sorted;
 use lightcone_sim::story::Story;
 
 use super::marks::{borders, sections};
@@ -29,7 +29,8 @@ impl Excerpt {
                 moves.clone().map(|it| it.title.as_str()).filter(|it| !it.is_empty()).collect();
             let title = moves.clone().next_back().map(|last| (titles.join(". "), last.start()));
             let episode = story.episodes(span.end).pop().filter(|it| span.has(it.end()));
-            let outcome = episode.map(|it| Sentence { tally: None, ..sentences::of_episode(session, it) });
+            let outcome =
+                episode.map(|it| Sentence { tally: None, ..sentences::of_episode(session, story, it) });
 
             let faults = story.faults(span.end).iter().map(|&(at, _)| at).filter(|&at| span.has(at));
             let first =
@@ -37,6 +38,6 @@ impl Excerpt {
             items.extend(first.map(|first| (first, Item::States(States { span, title, outcome }))));
         }
         sorted::sort_by_key(&mut items, |(at, _)| *at);
-        Excerpt { items, messages: Map::new(), notes: Map::new(), waits: Vec::new() }
+        Excerpt { items, ..Excerpt::default() }
     }
 }

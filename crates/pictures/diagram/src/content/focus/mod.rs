@@ -12,9 +12,11 @@ mod subject;
 
 use std::fmt;
 
+use std::cmp::Ordering;
+
 use lightcone_sim::ids::{EntryId, EventId, MsgId, OpId};
-use lightcone_sim::order::Key;
-use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::sorted::Set;
+use lightcone_sim::trace::{FateKind, Trace};
 use lightcone_sim::{Ns, Session};
 
 use crate::base::scene::Target;
@@ -46,9 +48,6 @@ pub struct Marks {
     pub(crate) context_events: Set<EventId>,
     /// The groups of `context` whose label no subject has.
     pub(crate) side_phases: Vec<Phase>,
-    /// A story's marks that lead to no outcome, each with the end of its column. They show only while a reader steps
-    /// through that column.
-    pub(crate) fleeting: Map<Target, Key>,
     /// The changes of role that a subject names.
     pub(crate) roles: Set<EventId>,
     /// The texts to write at events: the author's remarks, and the headings that a `headline` subject selects.
@@ -59,12 +58,8 @@ pub struct Marks {
     pub(crate) violations: Set<usize>,
     /// The time that the calls spent at each server.
     pub(crate) stays: Vec<Stay>,
-    /// Whether these are the marks of a story, which draws little else.
+    /// Whether these are the marks of a story, which draws nothing else.
     pub(crate) is_story: bool,
-    /// Whether an author chose which of the story's marks to emphasize. If false, the story's outcomes decide.
-    pub(crate) is_authored: bool,
-    /// The events of a story's narrow columns, whose marks are smaller.
-    pub(crate) narrow: Set<EventId>,
 }
 
 impl Marks {
@@ -123,6 +118,20 @@ pub fn split_remark(text: &str) -> (&str, Option<&str>) {
 /// The messages that a focus names as `edited`.
 pub(crate) fn edited(focus: &Focus) -> impl Iterator<Item = MsgId> {
     focus.on.iter().filter_map(|text| split_remark(text).0.strip_prefix("edited ")?.trim().parse().ok())
+}
+
+/// How a script entry has changed a message's fate, such as "dropped" or "delayed". `None` if no entry has.
+pub(crate) fn edit_of(trace: &Trace, id: MsgId) -> Option<&'static str> {
+    let message = trace.message(id).filter(|it| it.by_hand)?;
+    match message.fate.at.0.min(message.arrived).cmp(&message.natural.0) {
+        _ if message.fate.kind == FateKind::Dropped => Some("dropped"),
+        // In a run where the reader chooses each delivery, no message has a usual arrival time to compare with.
+        _ if !trace.held_spans().is_empty() => None,
+        _ if message.is_held() => Some("held"),
+        Ordering::Greater => Some("delayed"),
+        Ordering::Less => Some("early"),
+        Ordering::Equal => None,
+    }
 }
 
 /// The texts that a focus writes at events: the author's remarks, and the headings that a `headline` subject selects.

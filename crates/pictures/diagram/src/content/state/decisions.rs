@@ -8,7 +8,6 @@ use lightcone_sim::trace::EventKind;
 use lightcone_sim::{NodeId, Ns, Session};
 
 use crate::content::focus::Marks;
-use crate::content::rivals::is_of_election;
 use crate::content::state::after;
 
 /// The maximum number of events in focus for which counts are shown. Each event costs a replay.
@@ -79,20 +78,6 @@ pub(crate) fn decisions_at(session: &dyn Session, event: EventId) -> Vec<(EventI
         .into_iter()
         .partition(|(_, it)| matches!(it.form, Form::Count { have, need, .. } if have >= need));
     if complete.is_empty() { raised } else { complete }
-}
-
-/// The counts of the candidates that have not won by the last of `events`.
-pub(crate) fn counts_of_candidates(
-    session: &dyn Session,
-    events: impl Iterator<Item = EventId>,
-) -> Vec<(EventId, Picture)> {
-    let trace = session.trace();
-    let marks =
-        Marks { events: events.filter(|&id| is_of_election(trace, id)).collect(), ..Marks::default() };
-    let end = marks.events.iter().filter_map(|&id| Some(trace.event(id)?.at())).max();
-    let mut counts = decisions(session, &marks, end.unwrap_or_default());
-    counts.retain(|(_, it)| matches!(it.form, Form::Count { have, need, .. } if have < need));
-    counts
 }
 
 /// Returns the quorum counts to show at the viewer's own events among `events`. Empty unless the run is seen from one

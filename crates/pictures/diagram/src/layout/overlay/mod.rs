@@ -19,6 +19,7 @@ use lightcone_sim::{NodeId, Nodes};
 use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::view::{Flow, Selected, Space, View};
+use crate::content::cast::NEVER;
 use crate::content::fold::fold;
 use crate::content::stale::stales;
 use crate::content::two::{RunPair, Side};
@@ -143,7 +144,7 @@ impl Overlay {
         let event = nearest.filter(|(away, ..)| *away <= within);
         event.map(|(_, side, id)| (self.side_of(side, id), Target::Event(id))).or_else(|| {
             [Side::First, Side::Second].into_iter().find_map(|side| {
-                match self.layout(side).nearest(two.of(side), x, y, within) {
+                match self.layout(side).nearest(two.of(side), NEVER, (x, y), within) {
                     Some(Target::Message(id)) => {
                         Some((self.side_of_message(two, side, id), Target::Message(id)))
                     }

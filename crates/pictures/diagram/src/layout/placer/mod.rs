@@ -12,7 +12,7 @@ use std::rc::Rc;
 use lightcone_sim::Session;
 
 use crate::base::place::{PlacedText, at};
-use crate::base::scene::{Anchor, Target};
+use crate::base::scene::Anchor;
 use crate::base::text::LEADING;
 use crate::base::view::Flow;
 use crate::layout::Layout;
@@ -104,7 +104,6 @@ pub(crate) fn place(
         (texts[index].1.need, texts[index].1.topic, choice(&texts[index].1))
     });
 
-    order.retain(|&index| placer.keep(&texts[index]).is_none());
     for round in ROUNDS {
         order
             .retain(|&index| !round(&texts[index].1).is_some_and(|effort| placer.put(&texts[index], effort)));
@@ -177,26 +176,6 @@ impl Placer<'_> {
 
         self.enter(run, Caption::new(layout, text.clone(), wording, placement));
         true
-    }
-
-    /// Puts a text where it was in the previous layout, if that area is still free.
-    fn keep(&mut self, &(run, ref text): &(usize, Text)) -> Option<()> {
-        let (layout, session) = self.runs[run];
-        let kept = &layout.cache.borrow().kept;
-        let caption = kept.iter().filter(|old| old.text.wordings == text.wordings).find_map(|old| {
-            let text = match (&text.owner, old.text.target?) {
-                (Owner::Arrows(places), Target::Message(id)) => {
-                    let index =
-                        layout.event_layout.index_of(session.trace(), id).filter(|it| places.contains(it))?;
-                    text.clone().on_arrow(layout, index)
-                }
-                _ => (text.key == old.text.key).then(|| text.clone())?,
-            };
-            Some(Caption { text, ..old.clone() })
-        })?;
-
-        let is_taken = self.occupancy.any(&caption.area, &|it| !matches!(it.kind, Kind::Lane | Kind::Rule));
-        (!is_taken && self.occupancy.bounds.holds(&caption.area)).then(|| self.enter(run, caption))
     }
 
     fn enter(&mut self, run: usize, caption: Caption) {

@@ -8,7 +8,6 @@ use lightcone_sim::{Action, Session};
 
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
-use crate::content::cast::holds_all;
 use crate::layout::Layout;
 use crate::layout::event_layout::{Arrow, events_between};
 use crate::layout::geometry::{Area, Line};
@@ -151,9 +150,6 @@ impl Survey<'_> {
                 None,
             );
         }
-        for (_, (one, other)) in layout.timer_bars() {
-            self.rectangle(Kind::Bar, one, other, None);
-        }
         for stay in layout.stays().iter().filter(|stay| !stay.labels.is_empty()) {
             let end = at(stay.xs[2].min(layout.horizon()), stay.middle + stay.half);
             self.rectangle(
@@ -176,17 +172,6 @@ impl Survey<'_> {
                 let here = breaks.filter(|gap| gap.to > self.span.0 && gap.from < self.span.1);
                 rules.extend(here.map(|gap| ((gap.from + gap.to) / 2.0, 7.0)));
             }
-        }
-        rules.extend(layout.told.as_ref().map(|_| (layout.event_layout.end, 1.0)));
-        // When the reader chooses each message, the web page shows the waiting ones after the playhead. Keep texts out
-        // of that area.
-        if layout.told.as_ref().is_some_and(|told| holds_all(self.session.trace(), told.now)) {
-            self.rectangle(
-                Kind::Mark,
-                at(layout.event_layout.end + 2.0, 0.0),
-                at(self.span.1, layout.lanes.size),
-                None,
-            );
         }
         for band in layout.bands.iter().filter(|band| layout.window().is_some() && layout.is_known(band.from))
         {
@@ -230,13 +215,6 @@ impl Survey<'_> {
                 && arrow.x1 > self.span.0
             {
                 self.arrow(arrow);
-            } else if layout.told.is_some() {
-                // A story emphasizes even a faint arrow while its message is in flight, so make the arrow a minor
-                // obstacle.
-                layout
-                    .path(arrow)
-                    .into_iter()
-                    .for_each(|line| self.occupancy.add(Kind::Rule, Area::along(line), None));
             }
         }
         for through in layout.throughs.iter().filter(|through| layout.is_known(through.over)) {

@@ -280,17 +280,11 @@ impl Search<'_> {
         )
     }
 
-    /// Whether the spot would put a quorum count into another story column than its event, or make it begin more than
-    /// `COUNT_LEAD` before the event.
+    /// Whether the spot would make a quorum count begin more than `COUNT_LEAD` before its event.
     fn is_astray(&self, spot: &Spot) -> bool {
-        let column = |(x, y)| {
-            let along = self.layout.view.flow.place(x, y).along;
-            self.layout.columns().partition_point(|column| column.from <= along)
-        };
         let lead = spot.foot.0 - (spot.area.x - spot.area.half.0);
         let is_early = self.layout.view.flow == Flow::LeftToRight && lead > COUNT_LEAD * self.em();
-        self.text.topic == Topic::Count
-            && (is_early || column(spot.foot) != column((spot.area.x, spot.area.y)))
+        self.text.topic == Topic::Count && is_early
     }
 
     /// Whether the spot's middle lies outside `Text::during`. Applies only to a focus or a story. In a diagram of all

@@ -3,14 +3,15 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted;
 use lightcone_sim::trace::{Instant, Trace};
-use lightcone_sim::{Action, NodeId, Ns, Scenario, Session};
+use lightcone_sim::{Action, NodeId, Scenario, Session};
 
 use super::margin::MARGIN_ACROSS;
+use super::plan::Source;
 use crate::base::text::{BOLD, LONG_WORD, width};
 use crate::base::view::{Flow, View};
 use crate::content::excerpt::Excerpt;
 use crate::content::names::name_of;
-use crate::content::sides::{lane_order_for, partitions_until};
+use crate::content::sides::{Sides, lane_order_for, story_nodes};
 use crate::layout::bands::Band;
 use crate::layout::lanes::Lanes;
 use crate::layout::names;
@@ -30,8 +31,8 @@ const GAP_ACROSS: (f64, f64, f64) = (1.95, 4.6, 8.0);
 const WALLED: f64 = 1.7;
 /// What a wall takes from the two bays beside it.
 const WALL: f64 = 1.0;
-/// The distance that a text keeps from a lane.
-const BESIDE_LANE: f64 = 0.55;
+/// The least and the usual distance that a text keeps from a lane.
+const BESIDE_LANE: (f64, f64) = (0.25, 0.55);
 /// The number of a client's messages that decide on which side it stands.
 const SAMPLED_CALLS: usize = 50;
 
@@ -43,11 +44,14 @@ pub(super) struct Across {
     /// Whether time runs down. Otherwise the pass's x runs down the page, and its y to the right.
     pub is_down: bool,
     pub gap: f64,
+    beside_lane: f64,
     /// The width of the margin, which may be 0.
     pub margin: f64,
     pub width: f64,
     /// The room along the lanes for one picture of all nodes' states. 0 unless the story shows states.
     pub states_length: f64,
+    /// The right edge of the margin's sentences.
+    pub sentences_end: f64,
 }
 
 #[derive(Debug)]
@@ -59,22 +63,12 @@ pub(super) struct Wall {
     to: Instant,
 }
 
-/// The nodes that get a lane: the servers, and each client that makes a call or sends a message.
-pub(super) fn nodes(trace: &Trace, view: &View) -> Vec<NodeId> {
-    let acts = trace
-        .lanes()
-        .filter(|(node, lane)| !node.is_client() || !lane.ops.is_empty() || !lane.messages.is_empty());
-    acts.map(|(node, _)| node).filter(|node| !view.hidden_nodes.contains(node)).collect()
-}
-
 /// Keeps the sides of partitions together. A client that no partition names stands at the end that is nearer to the
 /// servers that it calls.
-fn order(session: &dyn Session, view: &View) -> Vec<NodeId> {
-    let trace = session.trace();
-    let shown = nodes(trace, view);
-    let partitions = partitions_until(session, Ns::NEVER);
+pub(super) fn order(trace: &Trace, view: &View, partitions: &[Sides]) -> Vec<NodeId> {
+    let shown = story_nodes(trace, view);
     let mut order = Vec::new();
-    for node in lane_order_for(trace, view, &partitions).into_iter().chain(shown.iter().copied()) {
+    for node in lane_order_for(trace, view, partitions).into_iter().chain(shown.iter().copied()) {
         order.extend((shown.contains(&node) && !order.contains(&node)).then_some(node));
     }
     if !view.order.is_empty() {
@@ -99,13 +93,14 @@ fn order(session: &dyn Session, view: &View) -> Vec<NodeId> {
 }
 
 impl Across {
-    pub fn of(session: &dyn Session, view: &View, excerpt: &Excerpt, room: f64) -> Across {
-        let mut order = order(session, view);
+    pub fn of(source: &Source<'_>, view: &View, excerpt: &Excerpt) -> Across {
+        let Source { session, ref partitions, space, .. } = *source;
+        let room = space.across_px / view.text_px;
+        let mut order = order(session.trace(), view, partitions);
         // A client that an unseen message reaches has done nothing itself.
         for node in excerpt.events().map(|id| id.node).chain(excerpt.messages.values().map(|it| it.to)) {
             order.extend((!order.contains(&node)).then_some(node));
         }
-        let partitions = partitions_until(session, Ns::NEVER);
         let is_walled = |pair: &[NodeId]| {
             partitions.iter().any(|sides| {
                 sides.get(&pair[0]).zip(sides.get(&pair[1])).is_some_and(|(one, other)| one != other)
@@ -116,8 +111,9 @@ impl Across {
 
         let gaps = steps.iter().sum::<f64>() + 2.0 * OUTSIDE;
         let is_down = view.flow == Flow::TopToBottom;
+        let word = longest_word(excerpt);
         let (margin, least, most) = match is_down {
-            true => (margin(room, gaps), least_gap(session, excerpt, &order), MAX_GAP),
+            true => (margin(room, gaps), least_gap(session, word, &order), MAX_GAP),
             false => (MARGIN_ACROSS, if room > 0.0 { GAP_ACROSS.0 } else { GAP_ACROSS.1 }, GAP_ACROSS.2),
         };
         // Without a margin, a word that does not fit beside a wall has nowhere else to go.
@@ -131,7 +127,18 @@ impl Across {
             lanes.push((node, x));
             x += step * gap;
         }
-        Across { lanes, walls: Vec::new(), is_down, gap, margin, width, states_length: 0.0 }
+        Across {
+            lanes,
+            walls: Vec::new(),
+            is_down,
+            gap,
+            beside_lane: if is_down { (gap - word) / 2.0 } else { gap / 6.0 }
+                .clamp(BESIDE_LANE.0, BESIDE_LANE.1),
+            margin,
+            width,
+            states_length: 0.0,
+            sentences_end: margin - 0.3,
+        }
     }
 
     pub fn lanes(&self, trace: &Trace, em: f64) -> Lanes {
@@ -177,8 +184,7 @@ impl Across {
 
     /// The stretches between lanes and walls in which a text can stand, from left to right.
     pub fn bays(&self, now: Key) -> Vec<(f64, f64)> {
-        let beside = BESIDE_LANE.min(self.gap / 6.0);
-        let lanes = self.lanes.iter().map(|&(_, x)| (x - beside, x + beside));
+        let lanes = self.lanes.iter().map(|&(_, x)| (x - self.beside_lane, x + self.beside_lane));
         let mut posts: Vec<(f64, f64)> =
             lanes.chain(self.walls_at(now).map(|it| (it.left - 0.1, it.right + 0.1))).collect();
         posts.extend([(0.0, self.margin + 0.1), (self.width - 0.2, self.width)]);
@@ -215,13 +221,15 @@ fn wall_words(scenario: &Scenario, band: &Band, lanes: &[(NodeId, f64)]) -> Opti
     ))
 }
 
-/// A gap holds the longest word of any label, and the name of any lane.
-fn least_gap(session: &dyn Session, excerpt: &Excerpt, order: &[NodeId]) -> f64 {
-    let notes = excerpt.notes.values().flatten().map(|note| &note.words);
-    let words =
-        excerpt.messages.values().map(|it| &it.words).chain(notes).flat_map(|text| text.split_whitespace());
-    let labels = words.map(|word| width(word, BOLD).min(LONG_WORD / 2.0) + 2.0 * BESIDE_LANE + 0.3);
+/// The width that the longest word of any label needs.
+fn longest_word(excerpt: &Excerpt) -> f64 {
+    let words = excerpt.messages.values().flat_map(|it| it.words.split_whitespace());
+    words.map(|word| width(word, BOLD).min(LONG_WORD / 2.0) + 0.3).fold(0.0, f64::max)
+}
+
+/// A gap holds such a `word`, and the name of any lane.
+fn least_gap(session: &dyn Session, word: f64, order: &[NodeId]) -> f64 {
     let heads =
         order.iter().map(|&node| width(&name_of(session.scenario(), node), BOLD * names::LARGE) + 0.5);
-    labels.chain(heads).fold(3.0, f64::max)
+    heads.fold(word + 2.0 * BESIDE_LANE.0, f64::max).max(3.0)
 }

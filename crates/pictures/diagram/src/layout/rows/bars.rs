@@ -1,15 +1,17 @@
-//! The marks that cover a stretch of time: the bars of timers and calls, and the band of a phase in which all tell all.
+//! The marks that cover a stretch of time: the bars of timers, calls and lasting states, and the band of a phase in which all tell all.
 //! Lengths are in em.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
+use lightcone_sim::skew::Skew;
 
 use super::labels::{Spot, half_size};
 use super::pass::Pass;
 use super::pieces::{Bar, MeshBand, Owner};
 use super::row::DOT;
+use crate::base::scene::Target;
 use crate::base::text::{BOLD, wrap_evenly};
-use crate::content::cast::key_of;
+use crate::content::cast::{NEVER, key_of};
 use crate::content::excerpt::Mesh;
 use crate::layout::geometry::Area;
 
@@ -36,52 +38,69 @@ impl Pass<'_> {
         self.pieces.meshes.push(MeshBand {
             area,
             label: label.padded(0.2, 0.1),
-            message: mesh.messages[0],
-            from,
+            messages: mesh.messages.clone(),
+            from: mesh.begins.min(from),
         });
         self.row = area.y + area.half.1 + DOT;
         self.pieces.rows.push((from, self.row));
     }
 
-    /// Adds the bars of deciding timers, and of calls that overlap.
+    /// Adds the bars of deciding timers, of lasting states, and of calls that overlap or stall.
     pub(super) fn add_bars(&mut self) {
         let trace = self.trace();
         let row = |id: EventId| self.pieces.events.get(&id).copied();
+        // If an event is not drawn, a bar begins or ends at the next row.
+        let row_near = |id: EventId| {
+            let later = || self.pieces.rows.iter().find(|(at, _)| *at >= key_of(trace, id)).map(|&(_, y)| y);
+            row(id).or_else(later).unwrap_or(self.pieces.length)
+        };
+        let bar = |class, (begin, end): (EventId, Option<EventId>), from, title| Bar {
+            class,
+            x: self.across.x(begin.node),
+            top: row_near(begin),
+            bottom: end.map_or(self.pieces.length, row_near),
+            from,
+            target: None,
+            title,
+        };
+
         let mut bars = Vec::new();
-        for wait in &self.excerpt.waits {
-            let (x, from) = (self.across.x(wait.set.node), key_of(trace, wait.end));
-            // If the timer was set in a folded part, the bar begins at that part's line.
-            let after_set = self.pieces.rows.iter().find(|(at, _)| *at >= key_of(trace, wait.set));
-            let top = row(wait.set).or(after_set.map(|&(_, y)| y)).unwrap_or(0.0);
-            bars.extend(row(wait.end).map(|bottom| Bar { class: "timer-bar", x, top, bottom, from }));
+        for wait in self.excerpt.waits.iter().filter(|wait| row(wait.end).is_some()) {
+            let from = key_of(trace, wait.end);
+            let is_wrong = Skew::of(trace, wait.set.node, from).is_some_and(Skew::drifts);
+            let class = if is_wrong { "timer-bar wrong-clock" } else { "timer-bar" };
+            bars.push(bar(class, (wait.set, Some(wait.end)), from, wait.wordings[0].clone()));
+        }
+        for span in &self.excerpt.lasting {
+            bars.push(bar(
+                "state-span",
+                (span.begin, span.end),
+                key_of(trace, span.begin),
+                span.words.clone(),
+            ));
         }
 
-        let calls = self.excerpt.events().filter_map(|id| {
-            let calls = &trace.lane(id.node)?.ops;
-            let call = calls.get(calls.binary_search_by_key(&id.index, |call| call.invoked).ok()?)?;
-            let bottom = row(EventId { index: call.returned?, ..id })?;
-            Some(Bar {
-                class: "op",
-                x: self.across.x(id.node),
-                top: row(id)?,
-                bottom,
-                from: key_of(trace, id),
-            })
+        let calls = self.excerpt.calls.iter().map(|call| {
+            let own = bar("op", (call.begin, call.end), key_of(trace, call.begin), call.words.clone());
+            (Bar { target: Some(Target::Op(call.id)), ..own }, call.stalls)
         });
-        let calls: Vec<Bar> = calls.filter(|call| call.top < call.bottom).collect();
-        let overlaps = |one: &&Bar| {
-            calls.iter().any(|other| other.x != one.x && other.top < one.bottom && one.top < other.bottom)
-        };
-        bars.extend(calls.iter().filter(overlaps).cloned());
+        let calls: Vec<(Bar, Option<Key>)> = calls.filter(|(call, _)| call.top < call.bottom).collect();
+        for (call, stalls) in &calls {
+            let others = calls.iter().map(|(other, _)| other).filter(|other| other.x != call.x);
+            let overlapping = others.filter(|other| other.top < call.bottom && call.top < other.bottom);
+            let from =
+                overlapping.map(|other| other.from.max(call.from)).chain(*stalls).fold(NEVER, Key::min);
+            bars.extend((from < NEVER).then(|| Bar { from, ..call.clone() }));
+        }
         self.pieces.bars = bars.into_iter().flat_map(|bar| self.interrupted(bar)).collect();
     }
 
     /// The parts of a bar between the sentences that lie across the lanes.
     fn interrupted(&self, mut bar: Bar) -> Vec<Bar> {
         let mut parts = Vec::new();
-        for (_, ground) in &self.pieces.grounds {
+        for (_, ground) in self.pieces.grounds.iter().filter(|(shown, _)| shown.end == NEVER) {
             if bar.top < ground.y && ground.y < bar.bottom {
-                parts.push(Bar { bottom: ground.y - ground.half.1, ..bar });
+                parts.push(Bar { bottom: ground.y - ground.half.1, ..bar.clone() });
                 bar.top = ground.y + ground.half.1;
             }
         }

@@ -6,7 +6,7 @@ use lightcone_sim::trace::EventKind;
 use lightcone_sim::{NodeId, Session};
 
 use super::across::Across;
-use crate::base::text::{BOLD, LEADING, wrap};
+use crate::base::text::{BOLD, LEADING, width, wrap};
 use crate::content::state::cells::{Cell, Order, Piece, Sign};
 use crate::content::state::survey::Subject;
 use crate::content::status::{clock_words, tells_clocks};
@@ -41,6 +41,12 @@ pub(crate) struct Shelf {
 }
 
 impl Feet {
+    /// The left edge of the pictures' names, which may have the index of a log's entry after them.
+    pub(super) fn names_start(&self, stage: &Layout) -> f64 {
+        let names = self.shelves.iter().map(|it| width(stage.tail.survey.subjects[it.subject].name, 1.0));
+        names.map(|name| self.names - name - 2.0).fold(f64::INFINITY, f64::min)
+    }
+
     /// Changes the tail of `stage`, which is a table, to fit the feet. Horizontal lanes keep the table, and have their
     /// roles at their heads.
     pub(super) fn make_room(stage: &mut Layout, session: &dyn Session, across: &Across) -> Feet {
@@ -69,7 +75,11 @@ impl Feet {
         stage.tail.top = roles * em;
         stage.tail.size = ((roles + used as f64 * LINE.0) * em + table).ceil();
         let first = stage.lanes.shown().iter().find(|node| !survey.blank.contains(node));
-        Feet { room, names: first.map_or(across.margin, |&node| across.x(node) - across.gap / 2.0), shelves }
+        Feet {
+            room,
+            names: first.map_or(across.margin, |&node| across.x(node) - across.gap / 2.0 - 0.2),
+            shelves,
+        }
     }
 }
 

@@ -7,10 +7,10 @@ use lightcone_sim::Session;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::{self, Set};
-use lightcone_sim::story::{Episode, Story};
+use lightcone_sim::story::Episode;
 use lightcone_sim::trace::Trace;
 
-use super::Rows;
+use super::plan::Source;
 use crate::content::cast::{events_between, key_of};
 use crate::content::excerpt::{Span, borders, sections};
 
@@ -27,7 +27,8 @@ pub(super) enum Claim {
     None,
     /// It comes just before the news.
     Context,
-    /// It has sent a message that arrives in the news, or that leads to the evidence.
+    /// It has sent a message that arrives in the news, or that leads to the evidence. Or a call has stalled in it
+    /// that still waits.
     Cause,
     News,
     /// It has one of the events that the picture must show.
@@ -42,8 +43,11 @@ pub(super) struct Folding {
 }
 
 impl Folding {
-    pub fn of(session: &dyn Session, story: &Story, rows: Rows, evidence: &Set<EventId>) -> Folding {
+    pub fn of(source: &Source<'_>) -> Folding {
+        let Source { session, story, rows, .. } = *source;
         let trace = session.trace();
+        let subjects = source.subjects.into_iter().flat_map(|it| &it.events);
+        let evidence: Set<EventId> = source.view.unfolded.iter().chain(subjects).copied().collect();
         let outcomes = story.episodes(rows.end);
         let sender = |&id: &EventId| trace.sender(trace.received_at(id).next()?);
         let chains = evidence.iter().flat_map(|&id| successors(Some(id), sender).take(MAX_CHAIN));
@@ -68,6 +72,16 @@ impl Folding {
         let is_told = |id: &_| session.message(*id).is_some_and(|it| !it.routine);
         let messages = arrivals.flat_map(|&id| trace.received_at(id)).filter(is_told);
         causes.extend(messages.filter_map(|id| Some(key_of(trace, trace.sender(id)?))));
+
+        // A call that still waits is what a question is most likely about.
+        let waiting = trace.lanes().filter_map(|(node, lane)| {
+            let count = trace.node_count_until(node, rows.end);
+            let call = lane.ops[..lane.ops.partition_point(|it| it.invoked <= count)].last()?;
+            story.result_of(call.id).filter(|&at| at <= rows.end && call.returned.is_none_or(|it| it > count))
+        });
+        let narration = session.scenario().narration();
+        let stop = narration.as_ref().and_then(|it| it.stop_at(rows.end));
+        causes.extend(waiting.filter(|_| stop.is_some_and(|it| !it.question.is_empty())));
 
         // A move folds as a whole, unless a part of it has a claim.
         let starts: Vec<Key> = trace.move_columns().map(|moves| moves[0].just_before()).collect();
@@ -126,9 +140,28 @@ impl Folding {
     pub fn spans(&self, count: usize) -> Vec<Span> {
         let mut spans: Vec<Span> = self.sections[count..].iter().map(|&(_, span)| span).collect();
         sorted::sort_by_key(&mut spans, |span| span.after);
-        let joined = spans.chunk_by(|one, next| one.end == next.after);
-        joined.map(|all| Span { after: all[0].after, end: all[all.len() - 1].end }).collect()
+        joined(&spans)
     }
+}
+
+/// `window`, after the sections before it that hold evidence.
+pub(super) fn with_evidence(source: &Source<'_>, window: Span) -> Vec<Span> {
+    let Source { session, story, rows, .. } = *source;
+    let keys = source.view.unfolded.iter().map(|&id| key_of(session.trace(), id));
+    let earlier: Set<Key> = keys.filter(|&at| at <= window.after).collect();
+    let Some(&first) = earlier.iter().next() else { return vec![window] };
+
+    let before = story.episodes(first).iter().nth_back(1).map_or(Key::START, |it| it.end());
+    let whole = Span { after: before, end: window.after };
+    let all = sections(whole, borders(session, story, rows.ink, whole));
+    let kept: Vec<Span> = all.filter(|span| earlier.iter().any(|&at| span.has(at))).collect();
+    joined(&[&kept[kept.len().saturating_sub(MAX_SECTIONS)..], &[window]].concat())
+}
+
+/// Joins the spans that touch. They must be in order.
+fn joined(spans: &[Span]) -> Vec<Span> {
+    let runs = spans.chunk_by(|one, next| one.end == next.after);
+    runs.map(|all| Span { after: all[0].after, end: all[all.len() - 1].end }).collect()
 }
 
 /// A few moments after `start` at which an episode can be cut, if it is too long for a picture of its own. Each is the

@@ -1,12 +1,15 @@
 //! Writes the sentences of moves and outcomes: in the margin, or across the lanes if there is none. Lengths are in em.
 
+use std::ops::Range;
+
 use lightcone_sim::order::Key;
 
 use super::pass::Pass;
-use super::pieces::{Owner, Tally, Text};
+use super::pieces::{Owner, PlacedOutcome, Tally, Text};
 use super::taken::Kind;
 use crate::base::place::PlacedText;
 use crate::base::text::{BOLD, LEADING, width, wrap};
+use crate::content::cast::NEVER;
 use crate::content::excerpt::Sentence;
 use crate::content::state::after;
 use crate::content::state::cells::cell;
@@ -37,11 +40,12 @@ struct Paragraph {
     reach: f64,
     texts: Vec<Text>,
     tally: Option<Tally>,
+    shown: Range<Key>,
 }
 
 impl Paragraph {
-    fn new(edges: (f64, f64), y: f64) -> Paragraph {
-        Paragraph { edges, cursor: (edges.0, y), reach: edges.0, texts: Vec::new(), tally: None }
+    fn new(edges: (f64, f64), y: f64, shown: Range<Key>) -> Paragraph {
+        Paragraph { edges, cursor: (edges.0, y), reach: edges.0, texts: Vec::new(), tally: None, shown }
     }
 
     /// Goes on to the next line, unless so much fits into this one.
@@ -53,7 +57,7 @@ impl Paragraph {
     }
 
     /// Writes words at the cursor if they all fit there, and otherwise from the next line on.
-    fn add(&mut self, class: &'static str, words: &str, is_bold: bool, from: Key) {
+    fn add(&mut self, class: &'static str, words: &str, is_bold: bool) {
         if words.is_empty() {
             return;
         }
@@ -71,7 +75,7 @@ impl Paragraph {
             self.cursor = (x + line.width() + 0.3, line.y - 0.34);
             self.reach = self.reach.max(x + line.width());
         }
-        self.texts.push(Text { lines, class, owner: Owner::Margin, from });
+        self.texts.push(Text { lines, class, owner: Owner::Margin, shown: self.shown.clone() });
     }
 
     fn add_tally(&mut self, tally: Tally) {
@@ -91,87 +95,128 @@ impl Pass<'_> {
     }
 
     pub(super) fn write_title(&mut self, y: f64, title: &str, from: Key) {
-        let fill = |paragraph: &mut Paragraph| paragraph.add("move-title", title, true, from);
+        let fill = |paragraph: &mut Paragraph| paragraph.add("move-title", title, true);
         if self.across.is_down {
-            self.write_paragraph(y, from, &fill);
+            self.write_paragraph(y, from..NEVER, &fill);
         } else {
-            self.title_floor = self.write_column(y, (0.0, LINES.0), 2.0 * COLUMN.0, &fill);
+            let paragraph = column(y, (0.0, LINES.0), 2.0 * COLUMN.0, from..NEVER, &fill);
+            self.title_floor = paragraph.reach + COLUMN.1 - APART;
+            self.pieces.texts.extend(paragraph.texts);
         }
     }
 
     /// Writes a plain text whose first line is level with `y`.
     pub(super) fn write_line(&mut self, y: f64, class: &'static str, words: &str, from: Key) {
-        self.write_paragraph(y, from, &|paragraph| paragraph.add(class, words, true, from));
+        self.write_paragraph(y, from..NEVER, &|paragraph| paragraph.add(class, words, true));
     }
 
+    /// Writes a sentence, and the wordings that stand for it until all of it is true.
     pub(super) fn write_sentence(&mut self, y: f64, sentence: &Sentence, at: Key) {
-        let (session, from) = (self.session, sentence.from.unwrap_or(at));
+        let (free, first) = (self.margin_row(), self.pieces.outcomes.len());
+        let mut until = NEVER;
+        let mut floor = None;
+        for wording in [sentence].into_iter().chain(sentence.earlier.iter().rev()) {
+            let row = wording.outcome.as_ref().and_then(|it| self.pieces.events.get(&it.event));
+            let y = row
+                .filter(|_| until < NEVER && self.across.margin > 0.0)
+                .map_or(y, |row| row.max(free).min(y));
+            let from = wording.from.unwrap_or(at);
+            self.write_wording(y, wording, from..until);
+            until = from;
+            // Only the lasting wording takes room.
+            (self.margin_floor, self.row) = *floor.get_or_insert((self.margin_floor, self.row));
+        }
+        self.pieces.outcomes[first..].reverse();
+    }
+
+    fn write_wording(&mut self, y: f64, sentence: &Sentence, shown: Range<Key>) {
+        let session = self.session;
         let (title, detail) = match sentence.is_violation {
             true => ("episode-title broken", "episode-detail broken"),
             false => ("episode-title", "episode-detail"),
         };
-        self.write_paragraph(y, from, &|paragraph| {
-            paragraph.add(title, &sentence.title, true, from);
-            paragraph.add(detail, &sentence.detail, false, from);
+        let area = self.write_paragraph(y, shown.clone(), &|paragraph| {
+            paragraph.add(title, &sentence.title, true);
+            paragraph.add(detail, &sentence.detail, false);
+            paragraph.add("axis-number", &sentence.time, false);
             if let Some((event, picture)) = &sentence.tally {
                 let now = after(session.trace(), event.node, event.index);
                 let mut cell = cell(session, (event.node, now), picture, Some(picture));
                 cell.pieces.truncate(1);
-                paragraph.add_tally(Tally { cell, at: paragraph.cursor, event: *event, from });
+                paragraph.add_tally(Tally {
+                    cell,
+                    at: paragraph.cursor,
+                    event: *event,
+                    shown: shown.clone(),
+                });
             }
         });
+        self.pieces.outcomes.extend(sentence.outcome.as_ref().map(|it| PlacedOutcome {
+            episode: it.episode,
+            event: it.event,
+            words: it.heading.clone(),
+            area,
+            shown,
+        }));
     }
 
-    fn write_paragraph(&mut self, y: f64, from: Key, fill: &dyn Fn(&mut Paragraph)) {
-        if !self.across.is_down {
-            self.margin_floor =
-                self.write_column(y, LINES, COLUMN.0.max(self.across.states_length - 2.0 * COLUMN.1), fill);
-            return;
-        }
-
-        let edges = match self.across.margin {
-            0.0 => (NARROW_INSET, self.across.width - NARROW_INSET),
-            margin => (INSET, margin - 0.3),
+    /// Returns the paragraph's left, top, width and height.
+    fn write_paragraph(&mut self, y: f64, shown: Range<Key>, fill: &dyn Fn(&mut Paragraph)) -> [f64; 4] {
+        let mut top = y;
+        let paragraph = if self.across.is_down {
+            let edges = match self.across.margin {
+                0.0 => (NARROW_INSET, self.across.width - NARROW_INSET),
+                _ => (INSET, self.across.sentences_end),
+            };
+            let mut paragraph = Paragraph::new(edges, y, shown.clone());
+            fill(&mut paragraph);
+            self.margin_floor = paragraph.cursor.1 + LEADING / 2.0 + APART;
+            paragraph
+        } else {
+            let wide = COLUMN.0.max(self.across.states_length - 2.0 * COLUMN.1);
+            let paragraph = column(y, LINES, wide, shown.clone(), fill);
+            (top, self.margin_floor) = (line_across(LINES.0), paragraph.reach + COLUMN.1 - APART);
+            paragraph
         };
-        let mut paragraph = Paragraph::new(edges, y);
-        fill(&mut paragraph);
-        let last = paragraph.cursor.1;
-        self.keep(paragraph);
-        self.margin_floor = last + LEADING / 2.0 + APART;
+
+        let Paragraph { edges: (left, _), cursor: (_, last), reach, texts, tally, .. } = paragraph;
+        self.pieces.texts.extend(texts);
+        self.pieces.tallies.extend(tally);
+        self.pieces.floors.push((shown.start, self.margin_floor));
         if self.across.margin == 0.0 {
             let half = (self.across.width / 2.0, (last - y + LEADING) / 2.0);
             let area = Area::upright(half.0, (y + last) / 2.0, half.0, half.1);
-            self.taken.add(Kind::Text, area);
-            self.pieces.grounds.push((from, area));
+            if shown.end == NEVER {
+                self.taken.add(Kind::Text, area);
+            }
+            self.pieces.grounds.push((shown, area));
             self.row = self.margin_floor + 0.4;
         }
+        [left, top - LEADING / 2.0, reach - left, last - top + LEADING]
     }
+}
 
-    /// Writes above horizontal lanes, into `count` lines after the first `skipped`. Widens the column until they suffice, and
-    /// returns its end.
-    fn write_column(
-        &mut self,
-        y: f64,
-        (skipped, count): (f64, f64),
-        mut wide: f64,
-        fill: &dyn Fn(&mut Paragraph),
-    ) -> f64 {
-        let (left, top) = (y - LEADING / 2.0 + APART, 0.2 + (skipped + 0.5) * LEADING);
-        loop {
-            let mut paragraph = Paragraph::new((left, left + wide), top);
-            fill(&mut paragraph);
-            // A text with line breaks of its own may never fit.
-            if paragraph.cursor.1 < top + (count - 0.5) * LEADING || paragraph.reach < left + wide / 4.0 {
-                let end = paragraph.reach + COLUMN.1 - APART;
-                self.keep(paragraph);
-                return end;
-            }
-            wide *= 1.15;
+/// The middle of a line above horizontal lanes, after `skipped` others.
+fn line_across(skipped: f64) -> f64 {
+    0.2 + (skipped + 0.5) * LEADING
+}
+
+/// A paragraph above horizontal lanes, in `count` lines after the first `skipped`. Widens the column until they suffice.
+fn column(
+    y: f64,
+    (skipped, count): (f64, f64),
+    mut wide: f64,
+    shown: Range<Key>,
+    fill: &dyn Fn(&mut Paragraph),
+) -> Paragraph {
+    let (left, top) = (y - LEADING / 2.0 + APART, line_across(skipped));
+    loop {
+        let mut paragraph = Paragraph::new((left, left + wide), top, shown.clone());
+        fill(&mut paragraph);
+        // A text with line breaks of its own may never fit.
+        if paragraph.cursor.1 < top + (count - 0.5) * LEADING || paragraph.reach < left + wide / 4.0 {
+            return paragraph;
         }
-    }
-
-    fn keep(&mut self, paragraph: Paragraph) {
-        self.pieces.texts.extend(paragraph.texts);
-        self.pieces.tallies.extend(paragraph.tally);
+        wide *= 1.15;
     }
 }

@@ -18,18 +18,30 @@
 //! Nothing depends on the playhead: each piece has the moment from which it shows. The pass works in em, with x across the
 //! lanes and y along them. The finished [`Layout`] is in px. The same pass serves a picture whose time runs across: its rows
 //! are then columns, and its margin lies above the lanes.
+//!
+//! [`Layout::rows`] makes a picture of a given part of the run. `following.rs` chooses that part for a reader who steps,
+//! `focused.rs` for an author's focus, and `pair.rs` for a run before and after an edit. `states.rs` shows states in place
+//! of messages.
+//!
+//! `lightcone_sim::story` defines *outcome*, *episode* and *stall*. A *moment* is a `Key`: a point in the total order of
+//! events. A *step* is an event that is not routine. The *stage* is a layout with lanes, and nothing on them yet.
 
 mod across;
 mod bars;
 pub(crate) mod feet;
+mod focused;
 mod folding;
+mod following;
 mod labels;
 mod level;
 mod margin;
+pub(crate) mod pair;
 mod pass;
 pub(crate) mod pieces;
 mod plan;
+mod reading;
 mod row;
+pub(crate) mod states;
 mod taken;
 mod texts;
 
@@ -40,13 +52,18 @@ use lightcone_sim::story::Story;
 use lightcone_sim::trace::{EventKind, Trace};
 
 use self::feet::Feet;
+pub use self::focused::NoBoard;
 use self::folding::{Claim, Folding};
+pub use self::following::Telling;
 use self::pieces::Pieces;
-use self::plan::Plan;
+use self::plan::{Plan, Source};
+pub use self::reading::Outcome;
 use crate::base::ink::Ink;
-use crate::base::scene::Scene;
-use crate::base::view::{Flow, Frame, Space, TimeScale, View};
-use crate::layout::{Layout, sane};
+use crate::base::view::{Flow, Space, View};
+use crate::content::excerpt::Span;
+use crate::content::sides::story_nodes;
+use crate::layout::Layout;
+use crate::layout::clock_ticks::Tick;
 
 /// With more lanes, a gap between two is too narrow for a label.
 const MAX_LANES: usize = 10;
@@ -72,10 +89,14 @@ pub struct Rows {
     pub height: Height,
     /// The kinds of marks that an author asks for.
     pub ink: Ink,
-    /// Whether several slides reveal the picture. The present move is then tinted.
+    /// Whether a reader's steps or several slides reveal the picture. The present move is then tinted.
     pub is_revealed: bool,
-    /// Whether it shows the nodes' states at each outcome, in place of messages. Time then runs across.
+    /// Whether it shows the nodes' states at each outcome, in place of messages.
     pub shows_states: bool,
+    /// Whether it tells the outcomes. They could give an answer away.
+    pub has_headings: bool,
+    /// The moment of a failure that it explains.
+    pub failure: Option<Key>,
 }
 
 /// What the length of the viewport means for a picture in rows.
@@ -87,6 +108,8 @@ pub enum Height {
     AtMost,
     /// Like `AtMost`, and a short run spreads out.
     Exactly,
+    /// Like `Exactly`, but the picture grows if it would otherwise lose evidence.
+    AtLeast,
 }
 
 /// How well a picture in rows holds its story.
@@ -105,15 +128,37 @@ pub(crate) struct RowLayout {
     pub rows: Rows,
     pub pieces: Pieces,
     pub feet: Feet,
+    pub ticks: Vec<Tick>,
     fit: Fit,
-    /// Draws the rows. Through a pointer, that code stays in the page's chunk for exports, and out of its first view.
-    pub draw: fn(&Layout, &RowLayout, &dyn Session, &Frame) -> Scene,
+    /// The moment after which nothing is folded away.
+    start: Key,
+    /// The moments that the picture can show.
+    served: Vec<Span>,
 }
 
 impl Rows {
-    /// Whether a run has few enough lanes for time to run down.
-    pub fn can_run_down(session: &dyn Session, view: &View) -> bool {
-        across::nodes(session.trace(), view).len() <= MAX_LANES
+    /// A still picture of the moments after `after` and up to `end`, which grows with its run.
+    pub fn of(after: Key, end: Key) -> Rows {
+        Rows {
+            after,
+            told: end,
+            end,
+            height: Height::Any,
+            ink: Ink::NONE,
+            is_revealed: false,
+            shows_states: false,
+            has_headings: true,
+            failure: None,
+        }
+    }
+
+    /// The direction of time in a story, unless somebody chooses one: down, if the run has few enough lanes.
+    pub fn usual_flow(session: &dyn Session, view: &View) -> Flow {
+        if story_nodes(session.trace(), view).len() <= MAX_LANES {
+            Flow::TopToBottom
+        } else {
+            Flow::LeftToRight
+        }
     }
 }
 
@@ -129,25 +174,25 @@ impl Layout {
         view: &View,
         space: Space,
     ) -> Layout {
-        let trace = session.trace();
-        let (view, space) = sane(view, space, trace.reached());
-        let mut view =
-            View { scale: TimeScale::Warped, hide_future: true, overview: false, focus: None, ..view };
-        view.flow = if rows.shows_states { Flow::LeftToRight } else { view.flow };
-        view.unfolded.extend(folding::evidence(session, rows.end));
-        let rows = Rows { ink: rows.ink.decided(session, &view), ..rows };
+        Layout::fitted_rows(
+            known,
+            &Source::new(session, story, rows, &View { focus: None, ..view.clone() }, space),
+        )
+    }
 
-        let folding = Folding::of(session, story, rows, &view.unfolded);
-        let [spare, all] = [Claim::Context, Claim::Last].map(|claim| folding.counts(claim));
-        let plan_of =
-            |count, known| Plan::new(session, story, rows, &folding.spans(count), (&view, space), known);
+    fn fitted_rows(known: Option<&Layout>, source: &Source<'_>) -> Layout {
+        let rows = source.rows;
+        let folding = Folding::of(source);
+        let most = if rows.height == Height::AtLeast { Claim::Evidence } else { Claim::Last };
+        let [spare, all] = [Claim::Context, most].map(|claim| folding.counts(claim));
+        let plan_of = |count, known| Plan::new(source, &folding.spans(count), known);
         let known = known.and_then(|it| Some((it, &it.rows.as_ref()?.feet)));
         let shortest = plan_of(all[all.len() - 1], known);
         let known = Some((&shortest.stage, &shortest.feet));
         let fits = |count: usize, spread: f64| {
             rows.height == Height::Any || {
                 let plan = plan_of(count, known);
-                plan.pass(session, spread).length <= plan.room()
+                plan.pass(spread).length <= plan.room()
             }
         };
         let roomy =
@@ -156,33 +201,17 @@ impl Layout {
         let count = roomy.or_else(tight).unwrap_or(all[all.len() - 1]);
         let plan = plan_of(count, known);
 
-        let spreads = SPREADS.into_iter().filter(|_| rows.height == Height::Exactly && !rows.shows_states);
-        let spread = spreads.map(|spread| plan.pass(session, spread)).find(|it| it.length <= plan.room());
+        let fills = matches!(rows.height, Height::Exactly | Height::AtLeast) && !rows.shows_states;
+        let mut spread = SPREADS.into_iter().filter(|_| fills).map(|spread| plan.pass(spread));
         let usual = if rows.height == Height::Any { AMPLE_SPREAD } else { 1.0 };
-        let pieces = spread.unwrap_or_else(|| plan.pass(session, usual));
+        let pieces = spread.find(|it| it.length <= plan.room()).unwrap_or_else(|| plan.pass(usual));
         let fit = match roomy {
             _ if folding.lost(count) == Claim::Evidence => Fit::LacksEvidence,
             Some(_) => Fit::Roomy,
             None => Fit::Tight,
         };
-        plan.finished(session, pieces, fit)
-    }
-
-    /// The part of its story that a layout in rows tells, after any folding. `None` for any other layout.
-    pub fn told_rows(&self) -> Option<Rows> {
-        self.rows.as_ref().map(|it| it.rows)
-    }
-
-    /// The event of the latest outcome of the move at `now`. `None` unless this is a layout in rows.
-    pub fn outcome_at(&self, now: Key) -> Option<EventId> {
-        let pieces = &self.rows.as_ref()?.pieces;
-        let start = pieces.rules.iter().map(|&(from, _)| from).rfind(|&from| from <= now);
-        pieces.outcomes.iter().rfind(|&&(from, _)| from <= now && Some(from) >= start).map(|&(_, id)| id)
-    }
-
-    /// `None` unless this is a layout in rows.
-    pub fn fit(&self) -> Option<Fit> {
-        self.rows.as_ref().map(|it| it.fit)
+        let spans = folding.spans(count);
+        plan.finished(pieces, fit, spans[spans.len() - 1].after, spans)
     }
 }
 

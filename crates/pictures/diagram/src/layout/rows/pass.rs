@@ -2,7 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
-use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::sorted::{self, Map, Set};
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 use lightcone_sim::{NodeId, Session};
 
@@ -31,6 +31,8 @@ const WAIT: f64 = 2.5;
 const AROUND_RULE: f64 = 0.25;
 /// The number of later items among which a row looks for the rest of its round.
 const LOOK_AHEAD: usize = 64;
+/// Without a margin, a sentence waits for at most so many rows. The arrows that are still in flight then arrive as stubs.
+const MAX_WAITED: usize = 8;
 
 pub(super) struct Pass<'a> {
     pub session: &'a dyn Session,
@@ -106,7 +108,7 @@ impl<'a> Pass<'a> {
 
     pub fn run(mut self) -> Pieces {
         let items = &self.excerpt.items;
-        let mut placed = Set::new();
+        let (mut placed, mut waited) = (Set::new(), 0);
         for (index, (at, item)) in items.iter().enumerate() {
             match item {
                 _ if placed.contains(&index) => continue,
@@ -122,21 +124,27 @@ impl<'a> Pass<'a> {
                     let ends: Vec<End> = round.into_iter().filter_map(|index| self.end_of(index)).collect();
                     let y = self.place(&ends, !item.sentences().is_empty());
                     self.tell(*at, item.sentences(), y);
-                    if let (Item::Event(id, _), Some(last)) = (item, item.sentences().last()) {
-                        self.pieces.outcomes.push((last.from.unwrap_or(*at), *id));
-                    }
                 }
             }
-            if self.in_flight.is_empty() {
+            self.pieces.floors.push((*at, self.taken.floor().max(self.title_floor).max(self.row)));
+            waited = if self.waiting.is_empty() { 0 } else { waited + 1 };
+            if self.in_flight.is_empty() || waited > MAX_WAITED {
                 self.write_waiting();
             }
-            self.pieces.floors.push((*at, self.floor()));
         }
 
         self.write_waiting();
         self.pieces.length = self.floor() + AROUND_RULE;
         self.add_bars();
-        self.pieces
+
+        let mut floors = std::mem::take(&mut self.pieces.floors);
+        sorted::sort_by_key(&mut floors, |&(at, _)| at);
+        let mut lowest = 0.0_f64;
+        for (_, y) in &mut floors {
+            lowest = lowest.max(*y);
+            *y = lowest;
+        }
+        Pieces { floors, spread: self.spread, ..self.pieces }
     }
 
     fn begin_move(&mut self, at: Key, title: &str) {
@@ -155,12 +163,16 @@ impl<'a> Pass<'a> {
     fn add_states(&mut self, at: Key, states: &States) {
         let top = self.floor();
         self.pieces.rules.push((at, top));
-        self.pieces.states.push((at, top, states.span));
 
         self.margin_floor = top + AROUND_RULE / 2.0;
         let y = self.margin_row();
         states.title.iter().for_each(|(title, from)| self.write_title(y, title, *from));
+        let y = if self.across.is_down { self.margin_row() } else { y };
         states.outcome.iter().for_each(|outcome| self.write_sentence(y, outcome, at));
+
+        let top = if self.across.margin == 0.0 { self.floor() } else { top };
+        self.pieces.states.push((at, top, states.span));
+        self.pieces.rows.push((at, top));
         self.row = top + self.across.states_length;
     }
 

@@ -1,10 +1,13 @@
 //! What the pass has placed, in em. Each piece has the moment from which it shows.
 
+use std::ops::Range;
+
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
 
 use crate::base::place::PlacedText;
+use crate::base::scene::Target;
 use crate::content::excerpt::Span;
 use crate::content::state::cells::Cell;
 use crate::layout::geometry::{Area, Line};
@@ -13,25 +16,45 @@ use crate::layout::geometry::{Area, Line};
 pub(crate) struct Pieces {
     pub events: Map<EventId, f64>,
     pub strokes: Vec<Stroke>,
+    /// The messages that a wall stops on the way of another, each with that other. They have no stroke of their own.
+    pub twins: Vec<(MsgId, MsgId)>,
     pub texts: Vec<Text>,
     pub tallies: Vec<Tally>,
-    /// The events that have a sentence.
-    pub outcomes: Vec<(Key, EventId)>,
+    pub outcomes: Vec<PlacedOutcome>,
     pub bars: Vec<Bar>,
     pub meshes: Vec<MeshBand>,
     /// The row at which each picture of all nodes' states begins, and the part of the run that it tells.
     pub states: Vec<(Key, f64, Span)>,
     /// The blank ground behind sentences that lie across the lanes.
-    pub grounds: Vec<(Key, Area)>,
+    pub grounds: Vec<(Range<Key>, Area)>,
     /// The thin line above each move.
     pub rules: Vec<(Key, f64)>,
     /// The row of each moment that has one.
     pub rows: Vec<(Key, f64)>,
-    /// The lower edge of all that is drawn by each moment.
+    /// The lower edge of all that is drawn by each moment, in order.
     pub floors: Vec<(Key, f64)>,
     /// The texts that have found no clear spot.
     pub unplaced: Vec<String>,
     pub length: f64,
+    /// The factor by which the rows are further apart than they need to be.
+    pub spread: f64,
+}
+
+impl Pieces {
+    pub fn floor_at(&self, now: Key) -> f64 {
+        self.floors[..self.floors.partition_point(|&(at, _)| at <= now)].last().map_or(0.0, |&(_, y)| y)
+    }
+}
+
+/// One wording of an episode's sentence.
+#[derive(Debug)]
+pub(crate) struct PlacedOutcome {
+    pub episode: Key,
+    pub event: EventId,
+    pub words: String,
+    /// Its left, top, width and height on the page.
+    pub area: [f64; 4],
+    pub shown: Range<Key>,
 }
 
 /// A message's arrow, or one of its two stubs.
@@ -70,7 +93,7 @@ pub(crate) struct Text {
     pub lines: Vec<PlacedText>,
     pub class: &'static str,
     pub owner: Owner,
-    pub from: Key,
+    pub shown: Range<Key>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -86,10 +109,10 @@ pub(crate) struct Tally {
     /// Its left edge and its middle.
     pub at: (f64, f64),
     pub event: EventId,
-    pub from: Key,
+    pub shown: Range<Key>,
 }
 
-/// A stretch of a lane during which a call is open, or a deciding timer runs.
+/// A stretch of a lane during which a call is open, a deciding timer runs, or a state lasts.
 #[derive(Clone, Debug)]
 pub(crate) struct Bar {
     pub class: &'static str,
@@ -97,6 +120,8 @@ pub(crate) struct Bar {
     pub top: f64,
     pub bottom: f64,
     pub from: Key,
+    pub target: Option<Target>,
+    pub title: String,
 }
 
 /// The band of a phase in which all tell all.
@@ -105,7 +130,6 @@ pub(crate) struct MeshBand {
     pub area: Area,
     /// The ground of its label, which hides the lanes.
     pub label: Area,
-    /// One of its messages.
-    pub message: MsgId,
+    pub messages: Vec<MsgId>,
     pub from: Key,
 }

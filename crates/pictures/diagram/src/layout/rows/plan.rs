@@ -5,25 +5,25 @@ use std::rc::Rc;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::skew::Skew;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::Story;
-use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::{FateKind, Trace};
 use lightcone_sim::{Ns, Session, sorted};
 
 use super::across::Across;
 use super::feet::Feet;
-use super::margin::MARGIN_ACROSS;
 use super::pass::Pass;
 use super::pieces::{Pieces, Way};
-use super::{Fit, Height, RowLayout, Rows, is_restart};
-use crate::base::view::{Space, View};
+use super::{Fit, Height, RowLayout, Rows, folding, is_restart, states};
+use crate::base::ink::Ink;
+use crate::base::view::{Space, TimeScale, View};
 use crate::content::cast::key_of;
-use crate::content::excerpt::{Excerpt, Span};
+use crate::content::excerpt::{Excerpt, Span, Wanted};
 use crate::content::focus::Marks;
 use crate::content::fold::{Folds, summary_of};
+use crate::content::sides::{Sides, partitions_until};
 use crate::content::stale::stales;
 use crate::content::waits::Wait;
-use crate::layout::Layout;
 use crate::layout::bands::{bands, open_gates};
 use crate::layout::clock_ticks::{Tick, ticks};
 use crate::layout::event_layout::{Arrow, EventLayout};
@@ -31,13 +31,52 @@ use crate::layout::gutter::gutter;
 use crate::layout::lane_spans::lane_spans;
 use crate::layout::scale::{Axis, Curve};
 use crate::layout::slots::place_quiet;
-use crate::layout::story::clocks::Clocks;
+use crate::layout::tail::Tail;
+use crate::layout::{Layout, sane};
 
 /// The height of the lanes' names, in em.
 const HEADS: f64 = 1.9;
 
+/// The length that a reader's picture has after its last row, in em. It holds the playhead's label.
+pub(super) const AFTER_LAST_ROW: f64 = 2.2;
+
+/// All that a picture in rows is made from.
+pub(super) struct Source<'a> {
+    pub session: &'a dyn Session,
+    pub story: &'a Story,
+    pub rows: Rows,
+    /// Its unfolded events include the evidence of the latest violation.
+    pub view: View,
+    pub space: Space,
+    /// The marks of the view's focus.
+    pub subjects: Option<&'a Marks>,
+    /// The partitions that the lanes are arranged for, the most important first.
+    pub partitions: Vec<Sides>,
+}
+
+impl<'a> Source<'a> {
+    pub fn new(
+        session: &'a dyn Session,
+        story: &'a Story,
+        rows: Rows,
+        view: &View,
+        space: Space,
+    ) -> Source<'a> {
+        let (view, space) = sane(view, space, session.trace().reached());
+        let mut view = View { scale: TimeScale::Warped, hide_future: true, overview: false, ..view };
+        view.unfolded.extend(folding::evidence(session, rows.end).filter(|_| view.focus.is_none()));
+        // A failure's evidence argues with times.
+        let ink = (rows.ink | Ink::AXIS.when(rows.failure.is_some())).decided(session, &view);
+        // A scene must not hint at a later partition. The other pictures of a run all have the same lanes.
+        let partitions =
+            partitions_until(session, if view.focus.is_some() { rows.end.at } else { Ns::NEVER });
+        Source { session, story, rows: Rows { ink, ..rows }, view, space, subjects: None, partitions }
+    }
+}
+
 /// One attempt at a picture: its excerpt, its lanes, and the room that they leave for rows.
-pub(super) struct Plan {
+pub(super) struct Plan<'a> {
+    source: &'a Source<'a>,
     rows: Rows,
     excerpt: Excerpt,
     across: Across,
@@ -45,71 +84,101 @@ pub(super) struct Plan {
     pub feet: Feet,
 }
 
-impl Plan {
+impl<'a> Plan<'a> {
     /// `known` is the stage of another plan for the same run, with its feet.
-    pub fn new(
-        session: &dyn Session,
-        story: &Story,
-        rows: Rows,
-        spans: &[Span],
-        (view, space): (&View, Space),
-        known: Option<(&Layout, &Feet)>,
-    ) -> Plan {
-        let (trace, em) = (session.trace(), view.text_px);
-        let rows = Rows { after: spans[0].after, ..rows };
+    pub fn new(source: &'a Source<'a>, spans: &[Span], known: Option<(&Layout, &Feet)>) -> Plan<'a> {
+        let Source { session, story, space, subjects, .. } = *source;
+        let (trace, mut view) = (session.trace(), source.view.clone());
+        let (rows, em) = (Rows { after: spans[0].after, ..source.rows }, view.text_px);
+        let survey = rows.shows_states.then(|| {
+            let known = known.map(|(it, _)| it).filter(|it| it.view.state == view.state);
+            known.map_or_else(|| Rc::new(states::survey(session, &view)), |it| it.tail.survey.clone())
+        });
+        view.hidden_nodes.extend(survey.iter().flat_map(|it| states::blank_clients(trace.nodes(), it)));
+
         let excerpt = match rows.shows_states {
             true => Excerpt::of_states(session, story, rows.ink, spans),
-            false => Excerpt::of(session, story, view, rows.ink, spans),
+            false => {
+                let wanted = Wanted { view: &view, ink: rows.ink, subjects, has_headings: rows.has_headings };
+                Excerpt { failure: rows.failure, ..Excerpt::of(session, story, wanted, spans) }
+            }
         };
-        let mut across = Across::of(session, view, &excerpt, space.across_px / em);
+        let mut across = Across::of(source, &view, &excerpt);
         let lanes = across.lanes(trace, em);
-        let mut bands = bands(session.scenario(), trace, &lanes, view);
+        let mut bands = bands(session.scenario(), trace, &lanes, &view);
         bands.retain(|band| band.from <= rows.end.instant() && band.to > rows.after.instant());
         bands.iter_mut().for_each(|band| band.is_early = true);
         across.add_walls(session.scenario(), &bands, em);
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |(known, _)| known.stales.clone());
-        let heads = if across.is_down { HEADS * em } else { gutter(session, &lanes, view) };
-        let (placed, no_events) = ((lanes, heads.ceil()), EventLayout::bare(trace, 0.0));
-        let bare = Layout::bare(session, (view.clone(), space), placed, stales, no_events);
-        let folds =
-            Rc::new(Folds { focus: Some(Marks { is_story: true, ..Marks::default() }), ..Folds::default() });
-        let mut stage = Layout { ink: rows.ink, bands, folds, ..bare };
+        let heads = if across.is_down { HEADS * em } else { gutter(session, &lanes, &view) };
+        let bare = Layout::bare(
+            session,
+            (view, space),
+            (lanes, heads.ceil()),
+            stales,
+            EventLayout::bare(trace, 0.0),
+        );
+        let focus = Some(Marks { is_story: true, ..subjects.cloned().unwrap_or_default() });
+        let mut stage =
+            Layout { ink: rows.ink, bands, folds: Rc::new(Folds { focus, ..Folds::default() }), ..bare };
+
         let is_alike = |(it, _): &(&Layout, _)| {
-            it.lanes == stage.lanes && it.space == space && it.view.state == view.state
+            it.lanes == stage.lanes && it.space == space && it.view.state == stage.view.state
         };
-        let feet = if rows.shows_states {
-            stage = stage.with_states(known.map(|(known, _)| known), session, MARGIN_ACROSS);
-            across.states_length = stage.states_length().unwrap_or_default();
-            Feet::default()
-        } else if let Some((known, feet)) = known.filter(is_alike) {
-            stage.tail = known.tail.clone();
-            feet.clone()
-        } else {
-            stage = stage.with_tail(known.map(|(known, _)| known), session);
-            Feet::make_room(&mut stage, session, &across)
+        let feet = match (survey, known.filter(is_alike)) {
+            (Some(survey), _) if !across.is_down => {
+                stage = stage.with_columns(session, survey);
+                Feet::default()
+            }
+            (_, Some((known, feet))) => {
+                stage.tail = known.tail.clone();
+                feet.clone()
+            }
+            (survey, None) => {
+                stage = match survey {
+                    Some(survey) => stage.with_arranged(Tail { survey, ..Tail::default() }, session),
+                    None => stage.with_tail(known.map(|(known, _)| known), session),
+                };
+                Feet::make_room(&mut stage, session, &across)
+            }
         };
-        stage.tail.is_on_slide = rows.is_revealed;
-        Plan { rows, excerpt, across, stage, feet }
+        if rows.shows_states {
+            across.states_length =
+                stage.tail.states.as_ref().map_or(stage.tail.size / em + 0.3, |it| it.length);
+            across.sentences_end = across.sentences_end.min(feet.names_start(&stage));
+        }
+        stage.tail.is_on_slide = rows.is_revealed && !rows.ink.has(Ink::PLAYHEAD);
+        Plan { source, rows, excerpt, across, stage, feet }
     }
 
     /// The height that the heads and the feet leave, in em.
     pub fn room(&self) -> f64 {
-        (self.stage.space.along_px - self.stage.pinned()).floor() / self.stage.view.text_px
+        let Layout { space, gutter, tail, view, .. } = &self.stage;
+        (space.along_px - gutter - if self.rows.shows_states { 0.0 } else { tail.size }).floor()
+            / view.text_px
     }
 
-    pub fn pass(&self, session: &dyn Session, spread: f64) -> Pieces {
-        Pass::new(session, &self.excerpt, &self.across, spread).run()
+    pub fn pass(&self, spread: f64) -> Pieces {
+        Pass::new(self.source.session, &self.excerpt, &self.across, spread).run()
     }
 
-    pub fn finished(self, session: &dyn Session, pieces: Pieces, fit: Fit) -> Layout {
+    pub fn finished(self, pieces: Pieces, fit: Fit, start: Key, served: Vec<Span>) -> Layout {
+        let session = self.source.session;
         let (trace, em) = (session.trace(), self.stage.view.text_px);
-        let least = if self.rows.height == Height::Exactly { self.room() } else { 0.0 };
-        let length = (pieces.length.max(least) * em - 1e-6).ceil();
+        let has_reader = self.rows.ink.has(Ink::PLAYHEAD);
+        let fills = has_reader && self.rows.is_revealed
+            || matches!(self.rows.height, Height::Exactly | Height::AtLeast);
+        let after = if has_reader && self.rows.height == Height::Any && !trace.has_moves() {
+            AFTER_LAST_ROW
+        } else {
+            0.0
+        };
+        let length = ((pieces.length + after).max(if fills { self.room() } else { 0.0 }) * em - 1e-6).ceil();
         let folds = self.folds(session);
 
         let mut event_layout = EventLayout::bare(trace, 0.0);
-        event_layout.axis = self.axis(&pieces, length);
+        event_layout.axis = self.axis(&pieces, if has_reader { pieces.length * em } else { length });
         (event_layout.length, event_layout.end, event_layout.window) = (length, length, Some((0.0, length)));
         let positions = |node| {
             let row = |id: EventId| {
@@ -123,14 +192,17 @@ impl Plan {
         event_layout.events = trace.nodes().iter().map(positions).collect();
         place_quiet(trace, &event_layout.axis, &mut event_layout.events);
         self.add_arrows(trace, &folds, &pieces, &mut event_layout);
+        let is_lost =
+            |it: &&Arrow| matches!(it.fate, FateKind::Dropped | FateKind::Cut | FateKind::ToCrashed);
+        event_layout.lost = event_layout.arrows.iter().filter(is_lost).map(|it| it.over).collect();
+        sorted::sort(&mut event_layout.lost);
         event_layout.cut_into_chunks();
 
-        let clocks = Rc::new(Clocks { ticks: self.ticks(trace, &pieces), bars: Vec::new() });
+        let ticks = self.ticks(trace, &pieces);
         let Plan { rows, mut stage, feet, .. } = self;
-        stage.tail.clocks = clocks;
         open_gates(&mut stage.bands, &stage.lanes, &event_layout);
         let lane_spans = lane_spans(trace, &event_layout);
-        let rows = Some(Rc::new(RowLayout { rows, pieces, feet, fit, draw: Layout::scene_of_rows }));
+        let rows = Some(Rc::new(RowLayout { rows, pieces, feet, ticks, fit, start, served }));
         Layout { rows, folds: Rc::new(folds), lane_spans, event_layout, ..stage }
     }
 
@@ -153,26 +225,25 @@ impl Plan {
         all.values().copied().collect()
     }
 
-    /// Hides all that the excerpt lacks, and puts the rest in focus.
+    /// Hides all that the excerpt lacks, and puts the rest in focus. If there are subjects, the rest is their context.
     fn folds(&self, session: &dyn Session) -> Folds {
         let trace = session.trace();
-        let focus = Marks {
-            events: self.excerpt.events().collect(),
-            messages: self.excerpt.messages.keys().copied().collect(),
-            is_story: true,
-            is_authored: true,
-            ..Marks::default()
-        };
+        let events: Set<EventId> = self.excerpt.events().collect();
+        let messages: Set<_> = self.excerpt.messages.keys().copied().collect();
         let mut quiet: Vec<Vec<bool>> =
             trace.lanes().map(|(_, lane)| vec![true; lane.events.len()]).collect();
-        for &id in focus.events.iter().filter(|&&id| !is_restart(trace, id)) {
+        for &id in events.iter().filter(|&&id| !is_restart(trace, id)) {
             if let Some(lane) = trace.nodes().index(id.node) {
                 quiet[lane][id.index as usize - 1] = false;
             }
         }
         let summary = |&id| Some((id, summary_of(session, &self.stage.view, id)?));
-        let single = focus.messages.iter().filter_map(summary).collect();
-        Folds { focus: Some(focus), quiet, single, ..Folds::default() }
+        let single = messages.iter().filter_map(summary).collect();
+        let focus = match self.source.subjects {
+            Some(subjects) => Marks { context: messages, context_events: events, ..subjects.clone() },
+            None => Marks { events, messages, ..Marks::default() },
+        };
+        Folds { focus: Some(Marks { is_story: true, ..focus }), quiet, single, ..Folds::default() }
     }
 
     /// Maps each moment to the lowest row that is in use by then.
@@ -202,7 +273,7 @@ impl Plan {
             let [near, far] = [id.node, record.to].map(|node| lanes.across(node).unwrap_or_default());
             let part = if stroke.way.ends_short() { (end.0 - start.0) / (far - start.0) } else { 1.0 };
             let (x0, x1) = (start.1, start.1 + (end.1 - start.1) / part);
-            let held = matches!(stroke.way, Way::Leaves { .. });
+            let held = matches!(stroke.way, Way::Leaves { .. }) && !arrow.is_in_fog;
             let lift = (start.0 - near, 0.0);
             event_layout.add_single(Arrow {
                 x0,
@@ -216,5 +287,6 @@ impl Plan {
                 ..arrow
             });
         }
+        pieces.twins.iter().for_each(|&(twin, drawn)| event_layout.share_arrow(twin, drawn));
     }
 }

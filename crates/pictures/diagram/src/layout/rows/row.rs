@@ -115,8 +115,11 @@ impl Pass<'_> {
         for end in ends {
             self.add_notes(end, y, &coming, form)?;
         }
-        for &(stroke, count) in strokes.iter().filter(|(_, count)| *count > 1) {
-            self.add_count(stroke, count, &coming, form)?;
+        for (stroke, twins) in strokes.iter().filter(|(_, twins)| !twins.is_empty()) {
+            self.add_count(*stroke, twins.len() + 1, &coming, form)?;
+        }
+        for (stroke, twins) in strokes {
+            self.pieces.twins.extend(twins.into_iter().map(|twin| (twin, stroke.id)));
         }
         self.labelled.extend(round.map(|round| (round, y)));
         Some(())
@@ -129,7 +132,8 @@ impl Pass<'_> {
         };
         // The mark of a clock's change hangs below its place.
         let is_clock = self.trace().event(id).is_some_and(|it| it.kind == EventKind::Clock);
-        let has_ring = self.trace().violations().iter().any(|violation| is_own(violation.event));
+        let has_ring = self.trace().violations().iter().any(|violation| is_own(violation.event))
+            || self.excerpt.failure == Some(key_of(self.trace(), id));
         if has_ring || is_clock { RING } else { DOT }
     }
 
@@ -149,20 +153,20 @@ impl Pass<'_> {
         all.filter(|&(_, to)| to != event.node).map(|(id, to)| (id, line(self.across.x(to)))).collect()
     }
 
-    /// The row's strokes, from the longest to the shortest. Messages that one wall stops share one, which counts them.
-    fn strokes(&self, ends: &[End], y: f64, form: Form) -> Vec<(Stroke, usize)> {
-        let mut strokes: Vec<(Stroke, usize)> = Vec::new();
+    /// The row's strokes, from the longest to the shortest. Messages that one wall stops share one, and are its twins.
+    fn strokes(&self, ends: &[End], y: f64, form: Form) -> Vec<(Stroke, Vec<MsgId>)> {
+        let mut strokes: Vec<(Stroke, Vec<MsgId>)> = Vec::new();
         for stroke in ends.iter().filter_map(|end| self.stroke(end, y, form)) {
-            let is_twin = |(other, _): &&mut (Stroke, usize)| {
+            let is_twin = |(other, _): &&mut (Stroke, _)| {
                 (other.way, stroke.way) == (Way::Lost, Way::Lost)
                     && (other.line.from, other.line.to.0) == (stroke.line.from, stroke.line.to.0)
             };
             match strokes.iter_mut().find(is_twin) {
-                Some((_, count)) => *count += 1,
-                None => strokes.push((stroke, 1)),
+                Some((_, twins)) => twins.push(stroke.id),
+                None => strokes.push((stroke, Vec::new())),
             }
         }
-        let length = |(stroke, _): &(Stroke, usize)| (stroke.line.to.0 - stroke.line.from.0).abs();
+        let length = |(stroke, _): &(Stroke, _)| (stroke.line.to.0 - stroke.line.from.0).abs();
         sorted::sort_by(&mut strokes, |one, other| length(one) > length(other));
         strokes
     }
@@ -173,7 +177,10 @@ impl Pass<'_> {
         let (sender, receiver) = (self.across.x(id.node), self.across.x(message.to));
         let whole = self.way_of(id, y).map(|line| Line { to: (receiver, y), ..line });
         let sent = message.sender.filter(|_| !message.is_late).map_or(end.at, |it| key_of(self.trace(), it));
-        let stroke = |way, line| Stroke { id, way, line, joins: None, sent, from: end.at };
+        // A reader who drops a message sees its cross at once.
+        let is_dropped = record.by_hand && record.fate.kind == FateKind::Dropped && !message.is_late;
+        let from = if is_dropped { Key::before(record.fate.lost).clamp(sent, end.at) } else { end.at };
+        let stroke = |way, line| Stroke { id, way, line, joins: None, sent, from };
         if sender == receiver {
             return whole.filter(|_| end.event.is_some()).map(|line| stroke(Way::Whole, line));
         }

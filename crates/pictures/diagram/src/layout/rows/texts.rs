@@ -12,6 +12,7 @@ use super::pass::Pass;
 use super::pieces::{Owner, Stroke, Text, Way};
 use super::row::{DOT, End, Form};
 use super::taken::Kind;
+use crate::content::cast::NEVER;
 use crate::content::names::name_of;
 use crate::layout::geometry::{Area, Line};
 
@@ -40,7 +41,7 @@ impl Pass<'_> {
     /// if it got a label that others can share.
     pub(super) fn add_label(
         &mut self,
-        strokes: &[(Stroke, usize)],
+        strokes: &[(Stroke, Vec<MsgId>)],
         coming: &[(Kind, Area)],
         extra: f64,
         form: Form,
@@ -230,7 +231,7 @@ impl Pass<'_> {
 
     pub(super) fn write(&mut self, spot: &Spot<'_>, class: &'static str, owner: Owner, from: Key) {
         self.taken.add(Kind::Text, spot.area.padded(AIR.0, AIR.1));
-        self.pieces.texts.push(Text { lines: spot.texts(), class, owner, from });
+        self.pieces.texts.push(Text { lines: spot.texts(), class, owner, shown: from..NEVER });
     }
 
     /// Fails the row, unless it must be taken anyway. The author is then told of the text.

@@ -26,8 +26,7 @@ use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::Survey;
 use crate::layout::Layout;
-use crate::layout::story::clocks::Clocks;
-use crate::layout::story::states::StateColumnLayout;
+use crate::layout::rows::states::StateColumnLayout;
 use crate::layout::tail::cells::{LINE, height_of, length, wanted};
 use crate::layout::tail::columns::{Column, divide, inset, progress_widths};
 
@@ -58,6 +57,9 @@ const ABREAST: usize = 3;
 const READING_WIDTH: f64 = 5.5;
 /// The width in em of an answer beside horizontal lanes.
 const ANSWER_WIDTH: f64 = 15.0;
+/// The least width of an answer below its own lane, and the length of the longest answers, both in em.
+const MIN_ANSWER_WIDTH: f64 = 8.0;
+const LONG_ANSWER: f64 = 36.0;
 
 /// The layout of the state pictures. Lengths are in em, from the tail's top left corner.
 #[derive(Clone, Debug, Default)]
@@ -89,17 +91,15 @@ pub(crate) struct Tail {
     /// The nodes that did not fit into `rows`. At each moment, one of them may take over another node's row.
     pub more: Vec<NodeId>,
     /// Changes since this time are highlighted. `None` highlights the changes of the last event.
-    since: Option<Ns>,
-    ink: Ink,
+    pub since: Option<Ns>,
+    pub ink: Ink,
     /// A cache of each node's pictures: the current ones, and the baseline for highlighting changes.
-    read: RefCell<Map<NodeId, [Read; 2]>>,
+    pub read: RefCell<Map<NodeId, [Read; 2]>>,
     /// A cache of the state spans active after each event, by (node, event index).
     pub spans: RefCell<PicturesByEvent>,
     /// The quorum counts to show at events in focus.
     pub decisions: Rc<Vec<(EventId, Picture)>>,
-    /// A story's ticks and timers.
-    pub clocks: Rc<Clocks>,
-    /// Set if the story draws the rows of state pictures inside each of its columns. The tail itself then has no size.
+    /// Set if a story shows states while time runs across. Each outcome then has a column with all rows.
     pub states: Option<StateColumnLayout>,
 }
 
@@ -115,7 +115,7 @@ pub(crate) struct Row {
 }
 
 impl Layout {
-    pub(crate) fn with_tail(mut self, known: Option<&Layout>, session: &dyn Session) -> Layout {
+    pub(crate) fn with_tail(self, known: Option<&Layout>, session: &dyn Session) -> Layout {
         let view = &self.view;
         if view.state.as_ref().map_or(view.focus.is_none(), Vec::is_empty)
             || view.overview && view.has_auto_state()
@@ -131,7 +131,7 @@ impl Layout {
                 && own.focus == view.focus
                 && own.overview == view.overview
                 && known.ink == self.ink
-                && known.told.is_some() == self.told.is_some()
+                && known.is_story() == self.is_story()
         };
         let sampled = span.unwrap_or((Ns::ZERO, Ns::NEVER));
         let with_clock = |survey: Survey| {
@@ -158,7 +158,13 @@ impl Layout {
             survey.calls.clear();
         }
         let since = span.map(|span| span.0);
-        let mut tail = Tail { survey, decisions, since, ink: self.ink, ..Tail::default() };
+        self.with_arranged(Tail { survey, decisions, since, ..Tail::default() }, session)
+    }
+
+    /// Gives the pictures of `tail` their places.
+    pub(crate) fn with_arranged(mut self, mut tail: Tail, session: &dyn Session) -> Layout {
+        let view = &self.view;
+        tail.ink = self.ink;
         match view.flow {
             _ if view.has_room_for_answer() => tail.size = self.room_for_answer(),
             _ if tail.survey.subjects.is_empty() => {}
@@ -172,18 +178,21 @@ impl Layout {
         self
     }
 
-    fn is_story(&self) -> bool {
-        self.told.is_some() || self.folds.focus.as_ref().is_some_and(|focus| focus.is_story)
-    }
-
-    /// The length of the tail when it shows an answer, in px. Below vertical lanes, that is a line for each lane, one
-    /// for the title, and two to spare.
+    /// The length of the tail when it shows an answer, in px. Below narrow vertical lanes, that is a line for each
+    /// lane, one for the title, and two to spare.
     fn room_for_answer(&self) -> f64 {
         let wanted = match self.view.flow {
             Flow::LeftToRight => ANSWER_WIDTH,
+            _ if let Some(gap) = self.gap_for_answers() => (LONG_ANSWER / gap).ceil() * LEADING + EDGE,
             Flow::TopToBottom => (self.lanes.shown().len() + 3) as f64 * LEADING + EDGE,
         };
         (wanted * self.view.text_px).min(self.space.along_px * SHARE.1).ceil()
+    }
+
+    /// The width in em of an answer that stands below its own lane. `None` if the lanes are too close together for that.
+    pub(crate) fn gap_for_answers(&self) -> Option<f64> {
+        let gap = self.lanes.gap / self.view.text_px;
+        (self.is_story() && self.lanes.from > 0.0 && gap >= MIN_ANSWER_WIDTH).then_some(gap)
     }
 
     /// The maximum length in px of pictures that the view does not name. It leaves at least half of the viewport to the
@@ -232,7 +241,7 @@ impl Tail {
         let room = layout.tail_room() - 2.0 * EDGE + if has_reading { READING_WIDTH } else { 0.0 };
         // A story already shows quorum counts at its outcomes. So if the rows are too short for a progress line, omit
         // it rather than narrow the columns.
-        self.hides_progress = layout.told.is_some() && height < LINE.0 + LINE.1;
+        self.hides_progress = layout.is_story() && height < LINE.0 + LINE.1;
         let wide = self.divide(session, &layout.view, (room, height));
         let calls =
             self.survey.calls.iter().map(|(_, call)| wanted(&call.pieces, height)).fold(0.0, f64::max);
@@ -362,8 +371,15 @@ impl Tail {
         folded.map(|(_, subject)| subject.name).collect()
     }
 
-    /// A node's cell for each subject at `now`, and the status of its latest call.
-    pub fn cells(&self, session: &dyn Session, node: NodeId, now: Key) -> (Vec<Option<Cell>>, Option<Cell>) {
+    /// A node's cell for each subject at `now`, and the status of its latest call. Marks the changes after `before`, or
+    /// else those that the picture's ink asks for.
+    pub fn cells(
+        &self,
+        session: &dyn Session,
+        node: NodeId,
+        before: Option<Key>,
+        now: Key,
+    ) -> (Vec<Option<Cell>>, Option<Cell>) {
         let trace = session.trace();
         let count = trace.node_count_until(node, now);
         let earlier = |since| {
@@ -371,18 +387,9 @@ impl Tail {
         };
         let is_last = trace.last_event(now).is_some_and(|last| last.node == node);
         let base = self.since.map_or(count.saturating_sub(u32::from(is_last)), |since| earlier(since) as u32);
-        self.cells_since(session, node, if self.ink.has(Ink::CHANGES) { base } else { count }, now)
-    }
+        let base = if self.ink.has(Ink::CHANGES) { base } else { count };
+        let base = before.map_or(base, |before| trace.node_count_until(node, before));
 
-    /// Like `cells`, but marks the changes after the node's first `base` events.
-    pub fn cells_since(
-        &self,
-        session: &dyn Session,
-        node: NodeId,
-        base: u32,
-        now: Key,
-    ) -> (Vec<Option<Cell>>, Option<Cell>) {
-        let count = session.trace().node_count_until(node, now);
         // The first event (boot) does not count as a change.
         let base = base.max(1).min(count);
         let known = self.read.borrow().get(&node).cloned();

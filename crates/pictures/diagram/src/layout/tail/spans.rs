@@ -63,14 +63,6 @@ impl Layout {
             }
             all.extend(spans.into_iter().filter(|span| span.to > window.0));
         }
-        // Omit a span that overlaps a timer's bar on the same node, since the bar is more informative.
-        let has_bar =
-            |span: &Span| {
-                self.tail.clocks.bars.iter().any(|bar| {
-                    bar.wait.set.node == span.begin.node && bar.from < span.to && span.from < bar.to
-                })
-            };
-        all.retain(|span| !has_bar(span));
         all
     }
 

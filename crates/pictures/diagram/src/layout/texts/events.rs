@@ -6,7 +6,6 @@ use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::trace::{Cause, EventKind};
-use lightcone_sim::words::earliness;
 use lightcone_sim::{Action, NodeId, Session};
 
 use crate::base::classes::Class;
@@ -38,43 +37,26 @@ const SKETCH_STAMP_PX: f64 = 15.0;
 const LONG_PAUSE: f64 = 8.0;
 
 impl Layout {
-    /// The nodes that have an entry in a vector. A story leaves out the clients that have no lane.
-    fn vector_nodes(&self) -> impl Iterator<Item = NodeId> {
-        self.nodes
-            .iter()
-            .filter(|&node| self.told.is_none() || !node.is_client() || self.lanes.across(node).is_some())
-    }
-
     /// The order of a vector's entries, such as `[A B C]`.
     pub(crate) fn vector_names(&self, session: &dyn Session) -> String {
-        let names: Vec<String> = self.vector_nodes().map(|node| name_of(session.scenario(), node)).collect();
+        let names: Vec<String> = self.nodes.iter().map(|node| name_of(session.scenario(), node)).collect();
         format!("[{}]", names.join(" "))
     }
 
     /// Like `vector_names`, with the first letter of each name. `None` if two names begin alike.
     pub(crate) fn vector_initials(&self, session: &dyn Session) -> Option<String> {
         let initial = |node| name_of(session.scenario(), node).chars().take(1).collect();
-        let initials: Vec<String> = self.vector_nodes().map(initial).collect();
+        let initials: Vec<String> = self.nodes.iter().map(initial).collect();
         let are_distinct = (0..initials.len()).all(|index| !initials[..index].contains(&initials[index]));
         are_distinct.then(|| format!("[{}]", initials.join(" ")))
     }
 
     pub(crate) fn stamp(&self, session: &dyn Session, id: EventId) -> Option<String> {
-        stamp(session, &mut self.cache.borrow_mut().ghosts, id, self.view.stamps, self.vector_nodes())
+        stamp(session, &mut self.cache.borrow_mut().ghosts, id, self.view.stamps, self.nodes.iter())
     }
 }
 
 impl Text {
-    /// Keeps this text before the event of `later`, and `later` after this text's event. Both are on one lane, so a
-    /// reader could otherwise match them to the wrong events.
-    fn keep_before(&mut self, later: &mut Text) {
-        if let (Owner::Lane { from: own, .. }, Owner::Lane { from: other, .. }) = (&self.owner, &later.owner)
-        {
-            self.during.1 = other.along;
-            later.during.0 = own.along;
-        }
-    }
-
     /// Attaches the text to the stretch of lane from its event to the position `until`, instead of to the event's dot.
     fn lasting(self, until: f64) -> Text {
         let Owner::Dot(from) = self.owner else { return self };
@@ -90,12 +72,10 @@ impl Collector<'_> {
             layout.nodes.iter().enumerate().filter(|&(lane, _)| layout.lanes.across_at(lane).is_some());
         let mut events = Vec::new();
         for (lane, node) in lanes {
-            let all = events_between(&layout.event_layout, lane, self.span);
-            let named = |index| (lane, EventId { node, index });
-            match layout.told {
-                Some(_) => events.extend(layout.folds.drawn(lane, all).map(named)),
-                None => events.extend(all.map(named)),
-            }
+            events.extend(
+                events_between(&layout.event_layout, lane, self.span)
+                    .map(|index| (lane, EventId { node, index })),
+            );
         }
         events
     }
@@ -132,15 +112,11 @@ impl Collector<'_> {
     /// Adds the sentences of violations: at most one per invariant and one per event on a page. The others appear only
     /// in the tooltips of their rings.
     ///
-    /// At the presenter's font size, a sentence would cover the lanes of a focus or a story, so these show only the
-    /// invariant's name.
+    /// At the presenter's font size, a sentence would cover the lanes of a focus, so that shows only the invariant's
+    /// name.
     pub fn violations(&mut self) {
         let named = self.layout.folds.focus.as_ref().map(|focus| &focus.violations);
         let all = self.session.trace().violations().iter().enumerate();
-        // Skip the violation that a failure's story is about. Its sentence stands below the story, which leaves the
-        // room on the lanes to the evidence.
-        let failing = self.layout.failing_event(self.session.trace());
-        let all = all.filter(|(_, violation)| Some(violation.event) != failing);
         let (first, rest): (Vec<_>, Vec<_>) =
             all.partition(|(number, _)| named.is_some_and(|named| named.contains(number)));
 
@@ -155,13 +131,7 @@ impl Collector<'_> {
             let wording = if is_brief { &name } else { &violation.text };
             if let Some(text) = self.sentence(key, violation.event, Class::ViolationText.name(), wording) {
                 told.push(violation);
-                let mut headed = self.layout.columns().iter().filter(|column| !column.lines.is_empty());
-                let is_repeat = is_brief && headed.any(|column| column.event == Some(violation.event));
-                self.texts.extend((!is_repeat).then_some(Text {
-                    kind: TextKind::Violation,
-                    is_bold: true,
-                    ..text
-                }));
+                self.texts.push(Text { kind: TextKind::Violation, is_bold: true, ..text });
             }
         }
     }
@@ -182,14 +152,9 @@ impl Collector<'_> {
 
     /// The faults on lanes, and the timers that a focus names.
     pub fn faults(&mut self) {
-        let trace = self.session.trace();
         let mut causes = Vec::new();
-        // The latest restart label so far, as its index in `self.texts` and its lane.
-        let mut restart: Option<(usize, usize)> = None;
         for (lane, id) in self.events() {
-            let Some(event) = trace.event(id) else { continue };
-            let early = earliness(self.session, id);
-            let (class, word) = match event_words::fault(self.session, id, self.layout.told.is_some()) {
+            let (class, word) = match event_words::fault(self.session, id, false) {
                 Some(words) => words,
                 None => {
                     // Show each of the remaining labels, such as “clock changed”, only once per lane.
@@ -200,21 +165,11 @@ impl Collector<'_> {
                 }
             };
             let text = self.at_event(id, class, Topic::Fault, &word);
-            // A story labels every timer that it draws. No author has asked for these labels, so they may be omitted if
-            // they do not fit.
-            let is_extra =
-                self.layout.told.is_some() && !self.layout.is_board() && event.kind == EventKind::Timer;
-            let need = if is_extra && early.is_none() { Need::Wanted } else { Need::Required };
             let text = text.map(|text| match self.pause(lane, id) {
                 Some(during) => Text { during, ..text.lasting(during.1) },
                 None => text.lasting(0.0),
             });
-            let Some(mut text) = text else { continue };
-            if let Some((index, _)) = restart.filter(|&(_, own)| is_extra && own == lane) {
-                self.texts[index].keep_before(&mut text);
-            }
-            restart = (event.kind == EventKind::Recover).then_some((self.texts.len(), lane));
-            self.texts.push(Text { need, is_bold: true, ..text });
+            self.texts.extend(text.map(|text| Text { need: Need::Required, is_bold: true, ..text }));
         }
     }
 
@@ -239,25 +194,10 @@ impl Collector<'_> {
         Some((if is_long { from + em } else { from }, to))
     }
 
-    /// A story marks each event at which a server deletes entries of its log.
-    pub fn deletions(&mut self) {
-        for (_, id) in self.events() {
-            let Some(words) = event_words::deletion(self.session, id) else { continue };
-            let text = self.at_event(id, "fault-word", Topic::Fault, &words);
-            self.texts.extend(text.map(|text| Text {
-                need: Need::Wanted,
-                is_bold: true,
-                ..text.lasting(0.0)
-            }));
-        }
-    }
-
     fn cause(&self, id: EventId) -> Option<String> {
         let event = self.session.trace().event(id)?;
         match (event.kind, event.cause) {
-            (EventKind::Clock | EventKind::Slow, _) => {
-                event_words::change(self.session, id, self.layout.told.is_some())
-            }
+            (EventKind::Clock | EventKind::Slow, _) => event_words::change(self.session, id, false),
             // The move's heading names the timer.
             (EventKind::Timer, _) if self.session.trace().moves().iter().any(|it| it.at == event.at()) => {
                 None
@@ -429,12 +369,7 @@ impl Collector<'_> {
             let mut dots = plain.clone();
             dots.pieces.truncate(1);
 
-            // In a story, the heading says what is counted.
-            let is_unheaded =
-                self.layout.is_board() && self.layout.columns().iter().all(|it| it.event != Some(*id));
-            let forms =
-                if self.layout.told.is_some() && !is_unheaded { [&dots; 3] } else { [&named, &plain, &dots] };
-            let figures = forms.map(|cell| {
+            let figures = [&named, &plain, &dots].map(|cell| {
                 let wide = length(&cell.pieces);
                 (wide, flow(cell, (wide, BOX)))
             });
@@ -451,9 +386,6 @@ impl Collector<'_> {
     /// The local times at some ticks of inaccurate clocks.
     pub fn clocks(&mut self) {
         let layout = self.layout;
-        if layout.told.is_some() {
-            return self.deciding_readings();
-        }
         if !tells_clocks(self.session.trace(), &layout.view) {
             return;
         }
@@ -482,22 +414,6 @@ impl Collector<'_> {
                     self.reading(node, tick.x, reading, 9.0);
                 }
             }
-        }
-    }
-
-    /// While some clock is wrong, adds the local time at each event that reads its clock and also sends a message or
-    /// has an outcome.
-    fn deciding_readings(&mut self) {
-        let Collector { layout, session, .. } = *self;
-        let decides = |id| {
-            !session.trace().sends(id).is_empty() || layout.columns().iter().any(|it| it.event == Some(id))
-        };
-        for (_, id) in self.events().into_iter().filter(|&(_, id)| decides(id)) {
-            let Some((class, reading)) = event_words::reading(session, id, !layout.is_board()) else {
-                continue;
-            };
-            let text = self.at_event(id, class, Topic::Stamp, &reading);
-            self.texts.extend(text.map(|text| Text { need: Need::Wanted, is_bold: true, ..text }));
         }
     }
 

@@ -1,20 +1,16 @@
 //! The labels of messages, and the counts of folded ones. Outside a sketch, the messages of a broadcast share a label.
 
-use std::cmp::Ordering;
-
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::sorted::{self, Set};
 use lightcone_sim::trace::{Cause, FateKind};
 
 use crate::base::classes::Class;
-use crate::base::ink::Ink;
 use crate::base::palette::hue;
 use crate::base::place::at;
 use crate::base::scene::Target;
 use crate::base::text::{grouped, wordings};
 use crate::base::view::Labels;
-use crate::content::cast::sent;
-use crate::content::focus::{Phase, edited};
+use crate::content::focus::{Phase, edit_of, edited};
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
 use crate::layout::pulses::pulses_in;
@@ -30,9 +26,7 @@ impl Text {
         let class = match arrow.fate {
             _ if self.kind == TextKind::EditedLabel => self.class,
             _ if arrow.client => "label client",
-            _ if arrow.is_in_fog || layout.told.is_some() || !layout.is_known(arrow.over) => {
-                Class::Label.name()
-            }
+            _ if arrow.is_in_fog || !layout.is_known(arrow.over) => Class::Label.name(),
             FateKind::Delivered => Class::Label.name(),
             _ => "label lost",
         };
@@ -133,21 +127,9 @@ impl Collector<'_> {
         text.on_arrow(self.layout, first)
     }
 
-    /// An arrow's label, prefixed with how a script entry changed the message's fate, such as `dropped: ` or `delayed:
-    /// `. `None` if no entry did.
+    /// An arrow's label, prefixed with how a script entry changed the message's fate. `None` if no entry did.
     fn edit_label(&self, index: u32) -> Option<Text> {
-        let trace = self.session.trace();
-        let message = trace.message(self.arrow(index).id).filter(|it| it.by_hand)?;
-        let change = match message.fate.at.0.min(message.arrived).cmp(&message.natural.0) {
-            _ if message.fate.kind == FateKind::Dropped => "dropped",
-            // In a run where the reader chooses each delivery, no message has a usual arrival time to compare with.
-            _ if !trace.held_spans().is_empty() => return None,
-            _ if message.is_held() => "held",
-            Ordering::Greater => "delayed",
-            Ordering::Less => "early",
-            Ordering::Equal => return None,
-        };
-
+        let change = edit_of(self.session.trace(), self.arrow(index).id)?;
         let wordings = vec![format!("{change}: {}", self.wording(index))];
         Some(Text {
             class: "label edited",
@@ -170,27 +152,7 @@ impl Collector<'_> {
             return;
         }
 
-        let mut senders = if phase.is_mesh() || self.layout.told.is_some() && !self.layout.is_board() {
-            Vec::new()
-        } else {
-            self.broadcasts(&places)
-        };
-        let trace = self.session.trace();
-        let is_narrow = |&id: &MsgId| {
-            self.layout
-                .folds
-                .focus
-                .as_ref()
-                .zip(trace.sender(id))
-                .is_some_and(|(focus, sender)| focus.narrow.contains(&sender))
-        };
-        let may_lack = self.layout.ink.has(Ink::WHOLE_COLUMNS) || !self.layout.is_board();
-        let need = if may_lack && ids.iter().all(is_narrow) {
-            // A narrow column keeps its call.
-            if ids.iter().all(|id| id.node.is_client()) { Need::Wanted } else { Need::Optional }
-        } else {
-            need
-        };
+        let mut senders = if phase.is_mesh() { Vec::new() } else { self.broadcasts(&places) };
 
         let is_lost = |index: &mut u32| {
             let arrow = self.arrow(*index);
@@ -210,7 +172,7 @@ impl Collector<'_> {
         // If an author has delayed only some messages of the group, those matter most, so give them their own label.
         let mut edited = places.clone();
         edited.retain(|&index| self.arrow(index).by_hand && self.layout.is_known(self.arrow(index).over));
-        if self.layout.told.is_none() && (1..places.len()).contains(&edited.len()) {
+        if (1..places.len()).contains(&edited.len()) {
             places.retain(|index| !edited.contains(index));
             senders.retain(|sent| sent.iter().all(|index| !edited.contains(index)));
             self.texts.push(Text { need: Need::Wanted, series: None, ..self.label(edited) });
@@ -243,17 +205,6 @@ impl Collector<'_> {
             hue: arrow.epoch,
             ..label
         })
-    }
-
-    /// The label of the first strong broadcast that an event sent.
-    pub fn last_sending(&self, event: EventId) -> Option<Text> {
-        let trace = self.session.trace();
-        let places = sent(trace, event)
-            .filter(|&id| !self.layout.folds.is_aside(Target::Message(id)))
-            .filter_map(|id| self.layout.event_layout.index_of(trace, id));
-        let drawn: Vec<u32> = places.filter(|&it| !self.arrow(it).hidden && !self.arrow(it).held).collect();
-        let label = self.label(self.broadcasts(&drawn).into_iter().next()?);
-        (!label.wordings[0].trim().is_empty()).then_some(label)
     }
 
     /// The number of rounds in each fold of routine messages. A focus dims those folds, and needs no counts.

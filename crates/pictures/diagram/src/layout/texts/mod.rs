@@ -1,7 +1,6 @@
 //! Collects the texts of a page as data, before any of them has a place. The placer and the audit both read this list.
 
 mod bars;
-mod clocks;
 mod events;
 mod messages;
 mod sketch;
@@ -187,14 +186,13 @@ impl<'a> Collector<'a> {
 impl Layout {
     /// The texts of the page `span`. They do not depend on the playhead.
     pub(crate) fn texts(&self, session: &dyn Session, span: (f64, f64)) -> Vec<Text> {
-        let mut collector = Collector::new(self.unrevealed(), session, span);
+        let mut collector = Collector::new(self, session, span);
         collector.violations();
         collector.notes();
         collector.faults();
         collector.bands();
         collector.calls();
         collector.state_spans();
-        collector.timers();
         collector.stays();
         collector.sketch_marks();
 
@@ -202,19 +200,12 @@ impl Layout {
             collector.density();
         } else {
             collector.messages();
-            // In a story, the headings and the last event tell the roles.
-            if self.told.is_some() {
-                collector.deletions();
-            }
-            if self.told.is_none() || self.is_board() {
-                collector.roles();
-            }
+            collector.roles();
             collector.writes();
             collector.stamps_and_names();
             collector.counts();
             collector.pulses();
             collector.clocks();
-            collector.tick_readings();
         }
 
         collector.texts.retain(|text| text.wordings.first().is_some_and(|whole| !whole.trim().is_empty()));
@@ -225,56 +216,21 @@ impl Layout {
     pub(crate) fn texts_of_last(&self, session: &dyn Session, event: EventId) -> Vec<Text> {
         let collector = Collector::new(self, session, (0.0, f64::INFINITY));
         let texts = [collector.role(event), collector.last_message(event)].into_iter().flatten();
-        let Some(told) = &self.told else {
-            return texts.map(|text| Text { need: Need::Required, ..text }).collect();
-        };
-
-        // In a story, omit a text that would repeat a column's heading, or the label that the message's group already
-        // has.
-        let pages = self.pages(session, (0.0, self.length()));
-        let captions = || pages.iter().flat_map(|page| &page.captions);
-        let sending = |&index: &u32| {
-            let arrow = &self.event_layout.arrows[index as usize];
-            (arrow.from, arrow.event)
-        };
-        let is_news = |text: &Text| {
-            match text.about {
-            About::Arrow(index) => !captions().any(|label| {
-                matches!(&label.text.owner, Owner::Arrows(places) if places.iter().any(|it| sending(it) == sending(&index)))
- && label.text.wordings == text.wordings
-                    && self.has_reached(label, told.now)
-            }),
-            _ => !self.is_board() && self.columns().last().is_some_and(|open| open.episodes == 0),
-        }
-        };
-        texts
-            .chain(collector.last_sending(event))
-            .filter(is_news)
-            .map(|text| Text { need: Need::Wanted, ..text })
-            .collect()
+        texts.map(|text| Text { need: Need::Required, ..text }).collect()
     }
 
     /// The end of the focus, if the future is hidden. Later events must not influence the texts.
     pub(crate) fn hidden_after(&self) -> Option<Ns> {
-        match &self.told {
-            Some(told) => Some(told.until.at),
-            None => self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to,
-        }
+        self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to
     }
 
     /// False if `at` lies after `hidden_after`.
     pub(crate) fn is_known(&self, at: Instant) -> bool {
-        match &self.told {
-            Some(told) => at <= told.until.instant(),
-            None => self.hidden_after().is_none_or(|end| at.0 <= end),
-        }
+        self.hidden_after().is_none_or(|end| at.0 <= end)
     }
 
     /// The position of `hidden_after` along the axis, or infinity.
     pub(crate) fn horizon(&self) -> f64 {
-        match self.told {
-            Some(_) => self.event_layout.end,
-            None => self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0))),
-        }
+        self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0)))
     }
 }

@@ -66,7 +66,6 @@ impl Overlay {
             trace: session.trace(),
             now: frame.now,
             hides_future: self.first.view.hide_future,
-            border: Key::START,
             related: None,
         };
         let window = frame.window.unwrap_or((0.0, self.first.event_layout.length));

@@ -13,7 +13,6 @@ mod words;
 use std::rc::Rc;
 
 use lightcone_sim::Session;
-use lightcone_sim::order::Key;
 
 use crate::base::classes::LayerKind;
 use crate::base::place::at;
@@ -70,7 +69,6 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
         trace: session.trace(),
         now: frame.now,
         hides_future: layout.view.hide_future,
-        border: Key::START,
         related: related.as_deref(),
     };
     let window = frame.window.unwrap_or((0.0, layout.event_layout.length));

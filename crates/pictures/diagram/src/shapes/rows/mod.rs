@@ -1,29 +1,37 @@
-//! Draws a story in rows up to a moment: its moves, arrows and texts. `feet.rs` draws the lanes' names, roles and states.
+//! Draws a story in rows up to a moment: its moves, arrows and texts. `feet.rs` draws the lanes' names, roles and states, and
+//! `scene.rs` puts all in order.
 
+mod clocks;
 pub(super) mod feet;
-
-use std::rc::Rc;
+mod scene;
+mod states;
 
 use lightcone_sim::order::Key;
 use lightcone_sim::trace::FateKind;
+use lightcone_sim::words;
 
+use self::states::Snapshot;
 use crate::base::classes::Class;
+use crate::base::ink::Ink;
 use crate::base::palette::hue_in;
 use crate::base::place::{Place, PlacedText, at};
-use crate::base::scene::{Layer, Target};
+use crate::base::scene::Target;
+use crate::base::text::bold_width;
+use crate::base::view::Flow;
+use crate::content::cast::key_of;
+use crate::content::excerpt::Span;
 use crate::layout::Layout;
 use crate::layout::event_layout::Arrow;
 use crate::layout::geometry::Area;
 use crate::layout::rows::RowLayout;
-use crate::layout::rows::pieces::{Owner, Stroke, Way};
+use crate::layout::rows::pieces::{Owner, Stroke, Text, Way};
 use crate::layout::shaft::Shaft;
-use crate::layout::story::states::{Snapshot, StateColumnLayout};
 use crate::layout::tail::cells::{BOX, flow};
 use crate::shapes::arrows::{self, Style, refusal};
-use crate::shapes::moment::{Emphasis, Moment};
+use crate::shapes::axis;
+use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::Signs;
-use crate::shapes::states;
 
 /// Half the width of a bar on a lane, in em.
 const HALF_BAR: f64 = 0.28;
@@ -32,10 +40,10 @@ const FLOWN: f64 = 0.62;
 /// The arc of a message to its own sender is drawn as for this gap, in em. It then stays in the strip that texts leave free.
 const ARC_GAP: f64 = 2.0;
 
-pub(super) struct RowPainter<'a> {
-    pub layout: &'a Layout,
-    pub rows: &'a RowLayout,
-    pub moment: &'a Moment<'a>,
+struct RowPainter<'a> {
+    layout: &'a Layout,
+    rows: &'a RowLayout,
+    moment: &'a Moment<'a>,
 }
 
 impl RowPainter<'_> {
@@ -55,8 +63,8 @@ impl RowPainter<'_> {
         from <= self.moment.now
     }
 
-    /// Draws what lies below the lanes: the moves' thin lines, the present move's tint, and the bars.
-    pub fn ground(&self, pen: &mut Pen) {
+    /// Draws what lies below the lanes: the moves' thin lines, and the present move's tint.
+    fn ground(&self, pen: &mut Pen) {
         let pieces = &self.rows.pieces;
         let across = |y: f64| [at(y * self.em(), 0.0), at(y * self.em(), self.layout.lanes.size)];
         let rules: Vec<f64> =
@@ -64,63 +72,128 @@ impl RowPainter<'_> {
         for (index, &y) in rules.iter().enumerate().filter(|&(_, &y)| y > 0.0) {
             pen.line(format!("rule-{index}"), "episode-border", across(y)[0], across(y)[1]);
         }
-        let floor = pieces.floors.iter().rfind(|(from, _)| self.shows(*from)).map(|&(_, y)| y + 0.2);
-        if let (&[_, .., top], Some(floor), true) = (&rules[..], floor, self.rows.rows.is_revealed) {
+        if let (&[_, .., top], true) = (&rules[..], self.rows.rows.is_revealed) {
+            let floor = pieces.floor_at(self.moment.now) + 0.2;
             pen.rect("present", "episode-present", across(top)[0], across(floor)[1], 0.0);
-        }
-
-        let now = self.layout.x_of(self.moment.now.instant()) / self.em();
-        for (index, bar) in pieces.bars.iter().enumerate().filter(|(_, bar)| self.shows(bar.from)) {
-            let corners = [(bar.x - HALF_BAR, bar.top), (bar.x + HALF_BAR, bar.bottom.min(now).max(bar.top))];
-            pen.rect(
-                format!("bar-{index}"),
-                bar.class,
-                self.place(corners[0]),
-                self.place(corners[1]),
-                HALF_BAR * self.em(),
-            );
         }
     }
 
-    /// Marks the event of the present move's latest outcome, which a slide's title tells.
-    pub fn latest_outcome(&self, pen: &mut Pen) {
-        if let Some(id) = self.layout.outcome_at(self.moment.now).filter(|_| self.rows.rows.is_revealed)
-            && self.moment.trace.violations().iter().all(|violation| violation.event != id)
+    fn bars(&self, pen: &mut Pen) {
+        let now = self.layout.x_of(self.moment.now.instant()) / self.em();
+        for (index, bar) in
+            self.rows.pieces.bars.iter().enumerate().filter(|(_, it)| self.shows(it.from) && it.top < now)
+        {
+            let [one, other] = [(bar.x - HALF_BAR, bar.top), (bar.x + HALF_BAR, bar.bottom.min(now))]
+                .map(|it| self.place(it));
+            pen.rect(format!("bar-{index}"), bar.class, one, other, HALF_BAR * self.em())
+                .title(&bar.title)
+                .target = bar.target;
+        }
+    }
+
+    /// Rings the event that a reader has stepped to. At the end of a move, and on a slide, rings that of the move's latest
+    /// outcome.
+    fn latest_event(&self, pen: &mut Pen) {
+        let Moment { trace, now, related, .. } = *self.moment;
+        let has_reader = self.layout.ink.has(Ink::PLAYHEAD) && self.layout.has_playhead(trace, now);
+        let ends_move = trace.moves().iter().any(|it| it.at < it.end && Key::end_of(it.end) == now);
+        let stepped =
+            trace.last_event(now).filter(|&id| has_reader && !ends_move && key_of(trace, id).at == now.at);
+        let stepped =
+            stepped.filter(|&id| id.index > 1 && trace.event(id).is_some_and(|it| it.kind.is_activation()));
+        let outcome = self.layout.outcome_at(now).filter(|_| self.rows.rows.is_revealed);
+        if let Some(id) = stepped.or(outcome).filter(|_| related.is_none())
+            && trace.violations().iter().all(|violation| violation.event != id)
             && let Some((x, y)) = self.layout.event_at(id)
         {
             pen.circle("last-ring", Class::LastRing, pen.flow.place(x, y), self.em() / 1.5);
         }
     }
 
-    /// A layer for each picture of all nodes' states.
-    pub fn states(&self, columns: &StateColumnLayout) -> impl Iterator<Item = Layer> {
-        let shown = (0..).zip(&self.rows.pieces.states).filter(|(_, (from, ..))| self.shows(*from));
-        shown.map(move |(chunk, &(_, y, span))| {
-            let snapshot =
-                Snapshot { from: y * self.em(), before: span.after, now: span.end.min(self.moment.now) };
-            let shapes = Rc::new(states::column(self.layout, columns, self.moment.session, snapshot));
-            Layer { name: "states", chunk, shapes }
-        })
+    /// Writes a reader's time in the margin, below all that is drawn. A run of moves has its tint instead.
+    fn playhead(&self, pen: &mut Pen) {
+        let (em, Layout { ink, lanes, .. }) = (self.em(), self.layout);
+        if !ink.has(Ink::PLAYHEAD | Ink::TIMES) || lanes.from == 0.0 {
+            return;
+        }
+        let time = words::moment(self.moment.trace, self.moment.now.at);
+        let half = (bold_width(&time, em) / 2.0 + 0.6 * em, 0.85 * em);
+        let floor = (self.rows.pieces.floor_at(self.moment.now) + 0.2) * em;
+        let (x, y) = match pen.flow {
+            Flow::TopToBottom => (lanes.from - half.0 - 0.3 * em, floor + half.1),
+            Flow::LeftToRight => (floor + half.0, lanes.from - half.1),
+        };
+        let pill = Area::upright(x, y, half.0, half.1);
+        if pill.corners(pen.flow).1.along <= self.layout.length() {
+            axis::draw_pill(pen, self.moment, pill, time, em);
+        }
     }
 
-    pub fn meshes(&self, pen: &mut Pen) {
+    /// Draws all nodes' states at the end of `span`, from the row `y` on.
+    fn states(&self, pen: &mut Pen, y: f64, span: Span) {
+        let (session, from, now) = (self.moment.session, y * self.em(), span.end.min(self.moment.now));
+        pen.shapes = match &self.layout.tail.states {
+            Some(columns) => {
+                states::column(self.layout, columns, session, Snapshot { from, before: span.after, now })
+            }
+            None => self.layout.pictures(session, (Some(span.after), now), (0.0, f64::INFINITY), from),
+        };
+    }
+
+    fn meshes(&self, pen: &mut Pen) {
         for (index, mesh) in self.rows.pieces.meshes.iter().enumerate().filter(|(_, it)| self.shows(it.from))
         {
             let [one, other] = self.corners(&mesh.label);
             pen.rect(format!("mesh-ground-{index}"), "text-ground", one, other, 0.3 * self.em());
             let [one, other] = self.corners(&mesh.area);
-            let epoch = self.moment.trace.status(mesh.message.node, mesh.from).and_then(|it| it.epoch);
+            let epoch = self.moment.trace.status(mesh.messages[0].node, mesh.from).and_then(|it| it.epoch);
             pen.rect(format!("mesh-{index}"), "episode-mesh", one, other, 0.5 * self.em())
                 .hue(hue_in(self.moment.session, epoch));
         }
     }
 
-    /// Draws the dashed lines that lead to stubs.
-    pub fn joins(&self, pen: &mut Pen) {
-        for (index, (stroke, arrow)) in self.strokes().enumerate() {
+    /// The subjects of a scene are strong, and their context is not.
+    fn style(&self, arrow: &Arrow) -> Style<'static> {
+        let emphasis = self.moment.arrow_emphasis(arrow);
+        Style { more: emphasis.classes(), is_strong: emphasis.is_strong(), unit: self.em() / 12.0 }
+    }
+
+    /// Draws the messages that have left and not yet arrived: a first part, and a dotted rest.
+    fn in_flight(&self, pen: &mut Pen) {
+        let all = self.rows.pieces.strokes.iter().zip(&self.layout.event_layout.arrows);
+        for (stroke, arrow) in
+            all.filter(|(it, arrow)| self.shows(it.sent) && !self.shows(it.from) && arrow.from != arrow.to)
+        {
+            let style = self.style(arrow);
+            let shaft = Shaft { from: self.place(stroke.line.from), to: self.place(stroke.line.to) };
+            let tip = shaft.after(shaft.short_of_lanes(FLOWN, &self.layout.lanes));
+            arrows::leaving(pen, self.moment, arrow, Shaft { to: tip, ..shaft }, style);
+
+            // The rest leads to the receiver, even if the message will be lost.
+            let lane = self.layout.lanes.across_at(arrow.to).unwrap_or(shaft.to.across);
+            let rest = Shaft { from: tip, to: at(arrow.x1.min(shaft.to.along + self.em()), lane) };
+            let more = [if arrow.client { " client" } else { "" }, style.more].concat();
+            let end = 1.0 - rest.part(4.0 * style.unit);
+            pen.line(format!("{}g", stroke.id), format!("{}{more}", Class::Ghost), tip, rest.after(end))
+                .hue(arrow.epoch)
+                .target(Target::Message(stroke.id));
+            let class = format!("{} ghost-head{more}", Class::ArrowHead);
+            arrows::head(pen, &format!("{}h", stroke.id), &class, rest, end, style.unit)
+                .hue(arrow.epoch)
+                .target(Target::Head(stroke.id));
+        }
+    }
+
+    fn arrows(&self, pen: &mut Pen, strokes: &[Stroke], arrows: &[Arrow]) {
+        let lanes = &self.layout.lanes;
+        let mut narrow = lanes.clone();
+        narrow.gap = ARC_GAP * self.em();
+        for (stroke, arrow) in strokes.iter().zip(arrows).filter(|(stroke, _)| self.shows(stroke.from)) {
+            let style = self.style(arrow);
+            let first = pen.shapes.len();
             if let Some(from) = stroke.joins {
                 pen.line(
-                    format!("{}~join-{index}", stroke.id),
+                    format!("{}~join", stroke.id),
                     "late-join",
                     self.place(from),
                     self.place(stroke.line.from),
@@ -128,42 +201,6 @@ impl RowPainter<'_> {
                 .hue(arrow.epoch)
                 .target(Target::Message(stroke.id));
             }
-        }
-    }
-
-    fn strokes(&self) -> impl Iterator<Item = (&Stroke, &Arrow)> {
-        let all = self.rows.pieces.strokes.iter().zip(&self.layout.event_layout.arrows);
-        all.filter(|(stroke, _)| self.shows(stroke.from))
-    }
-
-    fn style(&self) -> Style<'static> {
-        Style { more: Emphasis::InStory.classes(), is_strong: true, unit: self.em() / 12.0 }
-    }
-
-    /// Draws the messages that have left and not yet arrived: a first part, and a dotted rest.
-    pub fn in_flight(&self, pen: &mut Pen) {
-        let all = self.rows.pieces.strokes.iter().zip(&self.layout.event_layout.arrows);
-        for (stroke, arrow) in
-            all.filter(|(it, arrow)| self.shows(it.sent) && !self.shows(it.from) && arrow.from != arrow.to)
-        {
-            let shaft = Shaft { from: self.place(stroke.line.from), to: self.place(stroke.line.to) };
-            let tip = shaft.after(shaft.short_of_lanes(FLOWN, &self.layout.lanes));
-            arrows::leaving(pen, self.moment, arrow, Shaft { to: tip, ..shaft }, self.style());
-            let class =
-                [Class::Ghost.name(), if arrow.client { " client" } else { "" }, self.style().more].concat();
-            pen.line(format!("{}g", stroke.id), class, tip, shaft.to)
-                .hue(arrow.epoch)
-                .target(Target::Message(stroke.id));
-        }
-    }
-
-    pub fn arrows(&self, pen: &mut Pen) {
-        let style = self.style();
-        let lanes = &self.layout.lanes;
-        let mut narrow = lanes.clone();
-        narrow.gap = ARC_GAP * self.em();
-        for (stroke, arrow) in self.strokes() {
-            let first = pen.shapes.len();
             let is_lost = matches!(arrow.fate, FateKind::Dropped | FateKind::Cut | FateKind::ToCrashed);
             match stroke.way {
                 Way::Leaves { .. } if is_lost && self.moment.shows(arrow.over) => {
@@ -189,7 +226,7 @@ impl RowPainter<'_> {
         }
     }
 
-    pub fn rings(&self, pen: &mut Pen) {
+    fn rings(&self, pen: &mut Pen) {
         for (number, violation) in self.moment.trace.violations().iter().enumerate() {
             let y = self
                 .rows
@@ -208,17 +245,31 @@ impl RowPainter<'_> {
                 .title(format!("{} is broken: {}", violation.monitor, violation.text));
             }
         }
+
+        let trace = self.moment.trace;
+        if let Some(at) = self.rows.rows.failure.filter(|&at| self.shows(at))
+            && let Some(id) = trace.last_event(at).filter(|&id| key_of(trace, id) == at)
+            && trace.violations().iter().all(|violation| violation.event != id)
+            && let Some((x, y)) = self.layout.event_at(id)
+        {
+            pen.circle("ring-failure", Class::Violation, pen.flow.place(x, y), self.em() / 1.2)
+                .target(Target::Event(id))
+                .title("The failure shows here");
+        }
     }
 
-    pub fn texts(&self, pen: &mut Pen) {
-        let (pieces, em) = (&self.rows.pieces, self.em());
-        for (index, (_, area)) in pieces.grounds.iter().enumerate().filter(|(_, (from, _))| self.shows(*from))
-        {
+    fn text_grounds(&self, pen: &mut Pen) {
+        let grounds = self.rows.pieces.grounds.iter().enumerate();
+        for (index, (_, area)) in grounds.filter(|(_, (shown, _))| shown.contains(&self.moment.now)) {
             let [one, other] = self.corners(area);
             pen.rect(format!("ground-{index}"), "text-ground", one, other, 0.0);
         }
+    }
 
-        for (index, text) in pieces.texts.iter().enumerate().filter(|(_, text)| self.shows(text.from)) {
+    /// Draws texts, each with its index among all.
+    fn texts(&self, pen: &mut Pen, texts: &[(usize, &Text)]) {
+        let em = self.em();
+        for (index, text) in texts.iter().filter(|(_, text)| text.shown.contains(&self.moment.now)) {
             let (target, hue, refusal) = match text.owner {
                 Owner::Message(id) => {
                     let arrow = self.layout.event_layout.arrow(self.moment.trace, id);
@@ -234,9 +285,12 @@ impl RowPainter<'_> {
                 pen.words(key, [text.class, refusal].concat(), &words).hue(hue).target = target;
             }
         }
+    }
 
-        let mut signs = Signs::new((0.0, 0.0), em);
-        for (index, tally) in pieces.tallies.iter().enumerate().filter(|(_, tally)| self.shows(tally.from)) {
+    fn tallies(&self, pen: &mut Pen) {
+        let mut signs = Signs::new((0.0, 0.0), self.em());
+        let tallies = self.rows.pieces.tallies.iter().enumerate();
+        for (index, tally) in tallies.filter(|(_, tally)| tally.shown.contains(&self.moment.now)) {
             signs.begin(format!("tally-{index}"));
             signs.cell(tally.at, &flow(&tally.cell, (f64::INFINITY, BOX)), &tally.cell.title);
             signs.lead_to(Some(Target::Event(tally.event)));

@@ -14,7 +14,7 @@ use lightcone_sim::{NodeId, Session};
 
 use crate::base::classes::LayerKind;
 use crate::base::place::{at, px};
-use crate::base::scene::{Anchor, Geometry, Layer, Target};
+use crate::base::scene::{Anchor, Geometry, Layer, Shape, Target};
 use crate::base::text::width;
 use crate::base::view::{Flow, Frame};
 use crate::content::names::name_of;
@@ -26,6 +26,7 @@ use crate::layout::tail::cells::{GAP, LINE, arrange, flow, height_of};
 use crate::layout::tail::columns::Column;
 use crate::layout::tail::{Row, not_shown};
 use crate::shapes::pen::Pen;
+use crate::shapes::rows::feet;
 use crate::shapes::state::signs::Signs;
 
 /// The maximum number of lanes that get state pictures when only the visible window is drawn. No screen shows more
@@ -38,9 +39,9 @@ type RowCells = (Row, (Vec<Option<Cell>>, Option<Cell>));
 impl Layout {
     /// Draws the state pictures at `now` for the lanes between the across coordinates `near` and `far`. `None` if the
     /// view has none. See `Scene::tail` for their coordinates.
-    pub fn state(&self, session: &dyn Session, now: Key, (near, far): (f64, f64)) -> Option<Layer> {
-        let (tail, text) = (&self.tail, self.view.text_px);
-        if tail.size == 0.0 {
+    pub fn state(&self, session: &dyn Session, now: Key, sight: (f64, f64)) -> Option<Layer> {
+        let tail = &self.tail;
+        if self.tail() == 0.0 {
             return None;
         }
         let mut pen = Pen::new(self.view.flow);
@@ -52,18 +53,41 @@ impl Layout {
             0.0,
         );
         pen.line("edge", "tail-edge", at(self.gutter + 0.5, 0.0), at(self.gutter + 0.5, self.lanes.size));
+        pen.shapes.extend(self.pictures(session, (None, now), sight, self.gutter));
+        Some(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.shapes) })
+    }
 
-        // The states then stand below their lanes, and not in a table.
-        if self.rows.as_ref().is_some_and(|rows| !rows.feet.shelves.is_empty()) {
-            return Some(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.shapes) });
+    /// The shapes of all state pictures at `now`, from the position `start` on. Marks the changes after `before`.
+    pub(crate) fn pictures(
+        &self,
+        session: &dyn Session,
+        (before, now): (Option<Key>, Key),
+        sight: (f64, f64),
+        start: f64,
+    ) -> Vec<Shape> {
+        let feet = self.rows.as_ref().map(|rows| &rows.feet).filter(|_| self.view.flow == Flow::TopToBottom);
+        let mut shapes = feet.map_or(Vec::new(), |it| feet::draw(self, it, session, (before, now), start));
+        if feet.is_none_or(|feet| feet.shelves.is_empty()) {
+            shapes.extend(self.table(session, (before, now), sight, start));
         }
+        shapes
+    }
 
+    fn table(
+        &self,
+        session: &dyn Session,
+        (before, now): (Option<Key>, Key),
+        (near, far): (f64, f64),
+        start: f64,
+    ) -> Vec<Shape> {
+        let (tail, text) = (&self.tail, self.view.text_px);
         let sight = near - self.lanes.gap..=far + self.lanes.gap;
         let rows = tail.rows.iter().filter(|row| tail.name > 0.0 || sight.contains(&(row.y * text)));
-        let mut rows: Vec<RowCells> = rows.map(|row| (*row, tail.cells(session, row.node, now))).collect();
+        let mut rows: Vec<RowCells> =
+            rows.map(|row| (*row, tail.cells(session, row.node, before, now))).collect();
         let folded = self.choose_rows(session, now, &mut rows);
 
-        let mut signs = Signs::new(self.view.flow.xy(at(self.gutter + tail.top, 0.0)), text);
+        let mut signs = Signs::new(self.view.flow.xy(at(start + tail.top, 0.0)), text);
         for column in tail.columns.iter().filter(|it| !self.is_needless(session, now, it.subject)) {
             self.column_of_state(&mut signs, (session, now), column, &mut rows);
         }
@@ -75,8 +99,7 @@ impl Layout {
             .filter(|_| !tail.hides_progress)
             .for_each(|row| self.progress(&mut signs, (session, now), row));
         self.name_folded(&mut signs, session, &folded);
-        pen.shapes.extend(signs.shapes());
-        Some(Layer { name: LayerKind::Tail.name(), chunk: 0, shapes: Rc::new(pen.shapes) })
+        signs.shapes()
     }
 
     /// Whether to omit the picture `subject` from a slide: it is not the first picture, and is absent or an empty set
@@ -111,7 +134,9 @@ impl Layout {
             .iter()
             .enumerate()
             .filter(|&(index, &node)| index < LANES as usize || Some(node) == acting);
-        rows.extend(more.map(|(_, &node)| (Row { node, ..tail.rows[0] }, tail.cells(session, node, now))));
+        rows.extend(
+            more.map(|(_, &node)| (Row { node, ..tail.rows[0] }, tail.cells(session, node, None, now))),
+        );
 
         let cells = |index: usize| &rows[index].1.0;
         let rank = |index: usize| {
@@ -215,7 +240,7 @@ impl Layout {
         let candidates = survey.subjects.iter().zip(cells).rev().take(survey.progress);
         let mut candidates = candidates.filter(|(subject, _)| !(subject.is_count && self.tail.is_on_slide));
         let last = candidates.find_map(|(subject, cell)| Some((subject.name, cell.as_ref()?)));
-        let before = self.before_episode(now).filter(|_| survey.progress > 0);
+        let before = self.before_outcome(now).filter(|_| survey.progress > 0);
         let lost = before.and_then(|before| deleted(session, row.node, before, now));
         let Some((name, cell)) = lost.as_ref().map(|lost| (DELETED, lost)).or(last) else { return };
         self.named_line(signs, row, self.tail.progress, name, cell);

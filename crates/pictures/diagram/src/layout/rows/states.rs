@@ -1,24 +1,20 @@
-//! Lays out a story whose columns show node states instead of messages, like Figure 8 of the Raft paper.
+//! Lays out a story that shows the nodes' states in place of messages, like Figure 8 of the Raft paper.
 //!
-//! Other diagrams draw the pictures of state, such as logs, once: in the tail at the lanes' ends, with one row for each
-//! node. Here every column repeats those rows, and the lanes' ends show nothing. Lengths are in em.
+//! Other diagrams draw the pictures of state once, at the lanes' ends. Here each outcome repeats them. If time runs down,
+//! they look like the lanes' feet. If it runs across, they form a column. Lengths are in em.
 
-use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
-use lightcone_sim::{NodeId, Ns, Session};
+use lightcone_sim::{NodeId, Nodes, Ns, Session};
 
-use crate::base::scene::Shape;
+use super::margin::MARGIN_ACROSS;
 use crate::base::text::bold_width;
 use crate::base::view::{Flow, View};
-use crate::content::names::name_of;
 use crate::content::state::cells::{Order, Sign};
 use crate::content::state::survey::{NODES, Subject, Survey};
 use crate::content::status::Condition;
 use crate::layout::lanes::Lanes;
-use crate::layout::story::headings::MARGIN;
 use crate::layout::tail::cells::{LINE, height_of, wide};
 use crate::layout::tail::columns::divide;
 use crate::layout::tail::{EDGE, Row};
@@ -26,7 +22,7 @@ use crate::layout::{Layout, names};
 
 /// The maximum width for each picture. There is no limit if one of the pictures is a table, or the view names them.
 const MAX_PICTURE_WIDTH: f64 = 12.5;
-/// The length reserved for the strip "‹ 3 earlier".
+/// The length reserved for the line "Earlier: …".
 const EARLIER_STRIP_LENGTH: f64 = 6.0;
 /// The height of the header above the rows, which has the pictures' names and the logs' indices.
 const HEADER_HEIGHT: f64 = 2.7;
@@ -40,7 +36,7 @@ const FEW_MOVES: usize = 3;
 #[derive(Clone, Debug)]
 pub(crate) struct StateColumnLayout {
     /// The minimum length of a column along the time axis.
-    length: f64,
+    pub length: f64,
     /// Where the rows begin, across the time axis: just past the space for the headings.
     pub across: f64,
     /// The offset of a node's role, such as "leader", within its row: below the pictures or to their right, depending
@@ -48,76 +44,19 @@ pub(crate) struct StateColumnLayout {
     pub role: (f64, f64),
     /// The width and height of a row's pictures and role.
     pub size: (f64, f64),
-    /// A cache of the shapes of the columns that were drawn last. Reading a state costs a replay, so a step of the
-    /// playhead redraws only the columns that it changes.
-    pub drawn: Rc<RefCell<Vec<Drawn>>>,
-}
-
-type Drawn = (Snapshot, Rc<Vec<Shape>>);
-
-/// The cache key for a column's shapes: everything that they depend on, apart from the layout and the run.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Snapshot {
-    /// The column's start, in px along the time axis.
-    pub from: f64,
-    /// The end of the previous column. State that has changed since then is flagged.
-    pub before: Key,
-    pub now: Key,
 }
 
 impl Layout {
-    pub(crate) fn shows_states(&self) -> bool {
-        self.tail.states.is_some()
-    }
-
-    /// The minimum length of every column. `None` unless the columns show states.
-    pub(crate) fn states_length(&self) -> Option<f64> {
-        self.tail.states.as_ref().map(|states| states.length)
-    }
-
-    /// Whether the node names are drawn at the start of the lanes. False if states are shown and time runs down,
-    /// because each row then begins with its node's name.
-    pub(crate) fn has_heads(&self) -> bool {
-        !self.shows_states() || self.view.flow == Flow::LeftToRight
-    }
-
     /// Whether a row shows the name of this role. Ordinary roles, such as follower, are left out, unless there are no
     /// state pictures and the rows would be empty.
     pub(crate) fn names_role(&self, status: Status) -> bool {
         status.weight != Weight::Thin || self.tail.survey.subjects.is_empty()
     }
 
-    /// Lays out the rows of states on this stage, and repositions the lanes to match. Called instead of `with_tail`.
-    /// `known` must be a layout of the same run. `headings` is the room above horizontal lanes.
-    pub(crate) fn with_states(
-        mut self,
-        known: Option<&Layout>,
-        session: &dyn Session,
-        headings: f64,
-    ) -> Layout {
-        let known = known.filter(|known| known.shows_states() && known.view.state == self.view.state);
-        let survey = known.map_or_else(|| Rc::new(survey(session, &self.view)), |it| it.tail.survey.clone());
-
-        // Hide the clients that have no state to show. The survey samples only the first `NODES` clients, so if all of
-        // those have none, assume that the rest have none either.
-        let clients = || self.nodes.iter().filter(|node| node.is_client());
-        let is_blank = |node: &NodeId| survey.blank.contains(node);
-        let are_blank = clients().take(NODES).all(|node| is_blank(&node));
-        self.view.hidden_nodes.extend(clients().filter(|node| are_blank || is_blank(node)));
-        if let Some(known) = known.filter(|known| known.view == self.view && known.space == self.space) {
-            return Layout {
-                lanes: known.lanes.clone(),
-                gutter: known.gutter,
-                tail: known.tail.clone(),
-                ..self
-            };
-        }
-
+    /// Lays out the rows of a column on this stage, and repositions the lanes to match.
+    pub(super) fn with_columns(mut self, session: &dyn Session, survey: Rc<Survey>) -> Layout {
         self.tail.survey = survey;
-        self.tail.states = Some(match self.view.flow {
-            Flow::LeftToRight => self.rows_on_lanes(session, headings),
-            Flow::TopToBottom => self.rows_as_list(session),
-        });
+        self.tail.states = Some(self.rows_on_lanes(session, MARGIN_ACROSS));
         self
     }
 
@@ -143,41 +82,7 @@ impl Layout {
 
         let offset = if is_below { (0.0, (high + below) / 2.0) } else { (wide + EDGE, 0.0) };
         let size = (wide.max(offset.0 + role), high + below);
-        StateColumnLayout { length: size.0 + 2.0 * EDGE, across, role: offset, size, drawn: Rc::default() }
-    }
-
-    /// Lays out the rows when time runs down. Vertical lanes are too close together for pictures, so each column lists
-    /// its rows one below the other, beside its heading.
-    fn rows_as_list(&mut self, session: &dyn Session) -> StateColumnLayout {
-        let em = self.view.text_px;
-        self.lanes = self.even_lanes(MARGIN, 0.0);
-        // The rows carry the node names, so the gutter needs room only for the web page's buttons.
-        self.gutter = (3.0 * em).ceil();
-
-        let name = |&node: &NodeId| bold_width(&name_of(session.scenario(), node), 1.0) + EDGE;
-        self.tail.name = self.lanes.shown().iter().map(name).fold(0.0, f64::max);
-
-        let role = self.role_width(session);
-        let x = self.tail.name;
-        let room = self.space.across_px / em - MARGIN - x - EDGE;
-        let (wide, high) = self.divide_row(room, 3.0 * LINE.0);
-        let is_below = wide + EDGE + role > room;
-        let offset = if is_below { (0.0, (high + LINE.0) / 2.0) } else { (wide + EDGE, 0.0) };
-        let size = (wide.max(offset.0 + role), if is_below { high + LINE.0 } else { high });
-
-        let pitch = size.1 + ROW_GAP;
-        let row = |(index, &node)| Row {
-            node,
-            x,
-            y: HEADER_HEIGHT + (high + ROW_GAP) / 2.0 + pitch * index as f64,
-        };
-        self.tail.rows = self.lanes.shown().iter().enumerate().map(row).collect();
-        self.tail.blocks = vec![x];
-        self.lanes.size = self.space.across_px.max(((MARGIN + x + size.0 + EDGE) * em).floor());
-        self.lanes.to = self.lanes.size;
-
-        let length = HEADER_HEIGHT + pitch * self.tail.rows.len() as f64 + ROW_GAP;
-        StateColumnLayout { length, across: MARGIN, role: offset, size, drawn: Rc::default() }
+        StateColumnLayout { length: size.0 + 2.0 * EDGE, across, role: offset, size }
     }
 
     /// Evenly spaced lanes between the margins `before` and `after`. Partitions do not reorder them.
@@ -225,6 +130,14 @@ impl Layout {
     }
 }
 
+/// The clients that have no state to show. The survey samples only the first `NODES` clients, so if all of those have none,
+/// the rest are assumed to have none either.
+pub(super) fn blank_clients(nodes: Nodes, survey: &Survey) -> impl Iterator<Item = NodeId> {
+    let clients = move || nodes.iter().filter(|node| node.is_client());
+    let are_blank = clients().take(NODES).all(|node| survey.blank.contains(&node));
+    clients().filter(move |node| are_blank || survey.blank.contains(node))
+}
+
 fn chosen_state_names(view: &View) -> Option<&[String]> {
     view.named_state().filter(|names| !names.is_empty())
 }
@@ -232,7 +145,7 @@ fn chosen_state_names(view: &View) -> Option<&[String]> {
 /// Chooses the pictures to show, and samples the run to measure them. They are those that the view names, or else the
 /// protocol's own. Of the protocol's, progress such as a vote count is left out, because the headings report it. A
 /// countdown is kept only if it is the protocol's main picture, as a lease is.
-fn survey(session: &dyn Session, view: &View) -> Survey {
+pub(super) fn survey(session: &dyn Session, view: &View) -> Survey {
     let whole = (Ns::ZERO, Ns::NEVER);
     if let Some(names) = chosen_state_names(view) {
         let mut survey = Survey::new(session, Some(names), whole);

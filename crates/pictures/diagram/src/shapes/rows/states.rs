@@ -1,6 +1,4 @@
-//! Draws a story's states: in each column, the nodes' pictures at its outcome.
-
-use std::rc::Rc;
+//! Draws the nodes' states at one outcome of a story whose time runs across: a column with a row for each node.
 
 use lightcone_sim::Session;
 use lightcone_sim::order::Key;
@@ -8,47 +6,27 @@ use lightcone_sim::protocol::Weight;
 
 use crate::base::palette::hue_in;
 use crate::base::place::at;
-use crate::base::scene::{Anchor, Layer, Shape, Target};
+use crate::base::scene::{Anchor, Shape};
 use crate::base::text::{bold_width, width};
 use crate::content::names::name_of;
 use crate::content::state::cells::{ASIDE, DELETED, SAID, Sign, deleted};
 use crate::content::status::Condition;
 use crate::layout::Layout;
-use crate::layout::story::Fold;
-use crate::layout::story::states::{Snapshot, StateColumnLayout};
+use crate::layout::rows::states::StateColumnLayout;
 use crate::layout::tail::Row;
 use crate::layout::tail::cells::{GAP, LINE, flow, length};
 use crate::shapes::state::signs::Signs;
-use crate::shapes::story::revealed;
 
 /// The padding of the box around a leader's row, in em: at the sides, and above and below.
 const LEADER_BOX_PADDING_EM: (f64, f64) = (0.45, 0.18);
 
-/// A layer for each column that shows at `now`.
-pub(crate) fn layers(
-    layout: &Layout,
-    states: &StateColumnLayout,
-    session: &dyn Session,
-    now: Key,
-) -> Vec<Layer> {
-    let known = states.drawn.take();
-    let mut layers = Vec::new();
-    let mut before = Key::START;
-    for (chunk, column) in (0..).zip(revealed(layout, now)) {
-        let snapshot = Snapshot { from: column.from, before, now: column.end.min(now) };
-        before = column.end;
-        if column.fold == Fold::Strip {
-            continue;
-        }
-
-        let shapes = match known.iter().find(|(known, _)| *known == snapshot) {
-            Some((_, shapes)) => shapes.clone(),
-            None => Rc::new(self::column(layout, states, session, snapshot)),
-        };
-        states.drawn.borrow_mut().push((snapshot, shapes.clone()));
-        layers.push(Layer { name: "states", chunk, shapes });
-    }
-    layers
+#[derive(Clone, Copy)]
+pub(crate) struct Snapshot {
+    /// The column's start, in px along the time axis.
+    pub from: f64,
+    /// The end of the previous column. State that has changed since then is flagged.
+    pub before: Key,
+    pub now: Key,
 }
 
 /// The shapes of all nodes' states in one column.
@@ -78,17 +56,10 @@ impl Painter<'_> {
         let mut rows = Vec::new();
         for row in &tail.rows {
             signs.begin(row.node.to_string());
-            if !layout.has_heads() {
-                let name = name_of(session.scenario(), row.node);
-                signs
-                    .text("state-name", (row.x - tail.name, row.y), Anchor::Start, &name)
-                    .target(Target::Lane(row.node));
-            }
             let indent = self.role(&mut signs, row);
             self.deleted(&mut signs, row, indent);
 
-            let base = session.trace().node_count_until(row.node, before);
-            rows.push((*row, tail.cells_since(session, row.node, base, now)));
+            rows.push((*row, tail.cells(session, row.node, Some(before), now)));
         }
 
         for column in &tail.columns {
