@@ -25,7 +25,7 @@ test("a fast clock is offered first, gets its timer's bar, and slides its lane",
   await press("Present", "Skew a clock…");
   const strip = page.getByRole("dialog", { name: "Skew a clock" });
   assert.equal(await strip.locator(".menu-label").first().textContent(), "clock runs");
-  assert.ok((await strip.boundingBox()).y > (await page.locator('.lane-ahead[data-target="lane C"]').boundingBox()).y + 40);
+  assert.ok((await strip.boundingBox()).y > (await page.locator(".episodes button").last().boundingBox()).y + 40);
 
   await press("+500 %", "Next beat", "Next beat");
   await page.locator(".timer-bar.wrong-clock").waitFor();

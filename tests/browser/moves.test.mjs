@@ -15,16 +15,16 @@ async function board(t, url) {
       await idle(page);
     }
   };
-  const laneY = async (node) => (await page.locator(`.lane-ahead[data-target="lane ${node}"]`).boundingBox()).y;
+  const laneX = async (node) => (await page.locator(`.lane-ahead[data-target="lane ${node}"]`).boundingBox()).x;
   const heading = (name) => page.getByRole("group", { name: "Episodes" }).getByRole("button", { name }).waitFor();
-  return { page, press, laneY, heading, text: page.getByLabel("Text of the moves") };
+  return { page, press, laneX, heading, text: page.getByLabel("Text of the moves") };
 }
 
 test("clicks on lanes and messages, and a line between lanes, become moves", async (t) => {
-  const { page, press, laneY, heading, text } = await board(t, "#2pc?tidy");
+  const { page, press, laneX, heading, text } = await board(t, "#2pc?tidy");
   await openProtocol(page, "raft");
   await press("Present", "Time out…", "A: election timeout");
-  await page.mouse.click(900, await laneY("C"));
+  await page.mouse.click(await laneX("C"), 400);
   await page.locator(".move-title", { hasText: "A times out, reaching B" }).waitFor();
 
   await page.locator('svg.body .arrow[data-target="message A#1"]').click({ force: true });
@@ -32,11 +32,11 @@ test("clicks on lanes and messages, and a line between lanes, become moves", asy
   await heading(/A wins term 1/);
 
   await press("Write…", /^A leader/, "Crash…", /^Crash A/, "They are lost");
-  const between = ((await laneY("B")) + (await laneY("C"))) / 2;
-  await page.mouse.move(900, between);
+  const between = ((await laneX("B")) + (await laneX("C"))) / 2;
+  await page.mouse.move(between, 400);
   await page.mouse.down();
   await idle(page);
-  await page.mouse.move(1000, between, { steps: 4 });
+  await page.mouse.move(between, 460, { steps: 4 });
   await idle(page);
   await page.mouse.up();
 
@@ -86,11 +86,11 @@ test("an embedded frame plays the text that the element sends", async (t) => {
 });
 
 test("Partition takes a click on the lanes to cut off", async (t) => {
-  const { page, press, laneY } = await board(t, "#raft?tidy&nodes=5");
+  const { page, press, laneX } = await board(t, "#raft?tidy&nodes=5");
   await press("Partition…");
   await page.getByRole("button", { name: "Cut", exact: true }).waitFor();
   for (const node of ["C", "E"]) {
-    await page.mouse.click(400, await laneY(node));
+    await page.mouse.click(await laneX(node), 200);
     await idle(page);
   }
   await press("Cut");

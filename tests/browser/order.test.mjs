@@ -72,7 +72,7 @@ test("a link keeps a selection, from which the keyboard asks", async (t) => {
   const page = await visit(t, await shared(await visit(t, link({ story: true, pick: "B:3" }))));
   await page.locator("#mark").waitFor({ state: "attached" });
   await page.locator(".scroll").focus();
-  for (const key of ["F", "ArrowLeft", "Enter"]) {
+  for (const key of ["F", "ArrowUp", "Enter"]) {
     await page.keyboard.press(key);
     await idle(page);
   }

@@ -66,9 +66,9 @@ test("a scene is drawn after the window is turned", async (t) => {
   await page.locator(".lesson-notes").waitFor();
   await press(page, "d");
   await renderSlowly(page);
-  for (const [flow, size] of [["down", { width: 390, height: 844 }], ["across", SIZE]]) {
+  for (const size of [{ width: 390, height: 844 }, SIZE]) {
     await page.setViewportSize(size);
-    await page.locator(`.scroll.${flow}`).waitFor();
+    await page.waitForFunction((width) => Math.abs(document.querySelector("svg.body")?.width.baseVal.value - width) < width / 3, size.width);
     await idle(page);
     await page.locator("svg.body .arrow.in-story").first().waitFor({ state: "attached" });
   }

@@ -98,7 +98,7 @@ test("a protocol opens ready for calls, and leads to its lab and to the runs of 
   assert.equal(await page.locator(".episode-title, .head-name").count(), 0, "it opens with its ring");
 });
 
-test("a Paxos duel of twelve deliveries stays in sight", async (t) => {
+test("a Paxos duel of twelve deliveries is drawn above the messages that still wait", async (t) => {
   const { page, shot, click, at } = await stage(t, "#raft?quiet");
   await page.locator("select[name=protocol]").selectOption("paxos");
   await page.getByText("Press Propose").waitFor();
@@ -114,9 +114,9 @@ test("a Paxos duel of twelve deliveries stays in sight", async (t) => {
   await page.mouse.move(0, 0);
   await shot("stage-duel");
 
-  const [heads, column] = [await page.locator("svg.heads").boundingBox(), await page.locator(".inbox-column").boundingBox()];
+  const cards = await page.locator(".inbox-column").boundingBox();
   const arrows = await measured(page, "svg.body .arrow.delivered");
-  assert.equal(arrows.filter(({ left, right }) => left >= heads.x + heads.width && right <= column.x).length, 12);
+  assert.equal(arrows.filter(({ bottom }) => bottom <= cards.y).length, 12);
   await click(/^\d+ no effect/);
   await page.getByRole("dialog").getByRole("button", { name: /^Deliver nack/ }).waitFor();
 });

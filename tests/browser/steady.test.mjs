@@ -14,7 +14,8 @@ const viewport = { width: 1440, height: 900 };
 
 /** Runs in the page: the rightmost message that ends `margin` px before the state and that a click can reach, and the point to click. */
 function lastMessage(margin = 0) {
-  const edge = document.querySelector("svg.tail").getBoundingClientRect().left - margin;
+  const tail = document.querySelector("svg.tail").getBoundingClientRect();
+  const edge = (document.querySelector(".scroll.down") ? tail.right : tail.left) - margin;
   const points = [...document.querySelectorAll("svg.body line.arrow")].filter((arrow) => arrow.getBoundingClientRect().right < edge).map((arrow) => {
     const { x, y, width, height } = arrow.getBoundingClientRect();
     return { target: arrow.dataset.target, x: Math.round(x + width / 2), y: Math.round(y + height / 2) };

@@ -55,6 +55,9 @@ async function middle(page, selector) {
   return [box.x + box.width / 2, box.y + box.height / 2];
 }
 
+/** @type {(page: Page, point: [number, number]) => Promise<string>} */
+const headingAt = (page, point) => page.evaluate(([x, y]) => document.elementFromPoint(x, y).ariaLabel, point);
+
 /** @type {(page: Page, from: [number, number], dx: number, dy?: number) => Promise<void>} */
 async function drag(page, [x, y], dx, dy = 0) {
   await page.mouse.move(x, y);
@@ -65,7 +68,7 @@ async function drag(page, [x, y], dx, dy = 0) {
   await page.mouse.up();
 }
 
-test("a scenario file opens as a story, and Next plays it into one view", async (t) => {
+test("a scenario file opens as a story, and Next keeps the latest outcome in sight", async (t) => {
   const page = await visit(t, "#raft?t=1s");
   await seesAll(page);
   await drop(page, "run.json", JSON.stringify(scenario));
@@ -82,8 +85,8 @@ test("a scenario file opens as a story, and Next plays it into one view", async 
 
   await idle(page);
   assert.ok((await page.locator("svg.body").boundingBox()).width >= (viewport.width * 2) / 3);
-  const overflow = await page.locator(".scroll").evaluate((it) => [it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight]);
-  assert.deepEqual(overflow, [0, 0]);
+  assert.equal(await page.locator(".scroll").evaluate((it) => it.scrollWidth - it.clientWidth), 0);
+  assert.match(await headingAt(page, await middle(page, ".episodes button")), /C steps down/);
 
   for (const sentence of sentences.slice(0, -1).reverse()) {
     await telling(page, () => button(page, "Back to the previous beat").click());
@@ -103,38 +106,31 @@ detail("the slider is divided at the outcomes so far, and names them", async (t)
   }
 });
 
-detail("a click gives a narrow column its labels, and the wheel brings back what has slid off", async (t) => {
+detail("the wheel brings back earlier outcomes, and a step returns to the present", async (t) => {
   const page = await visit(t, link(1480), { viewport: { width: 900, height: 720 } });
-  const labels = () => page.locator("svg.body text.label").allTextContents();
-  const before = await labels();
+  const first = async () => headingAt(page, await middle(page, ".episodes button:first-child")).catch(() => null);
+  assert.equal(await first(), null);
 
-  await page.locator('.episodes [aria-expanded="false"]').last().click();
-  await until(async () => (await labels()).some((label) => !before.includes(label)), "more labels");
-  await page.locator('.episodes [aria-expanded="true"]').click();
-  await idle(page);
-  assert.deepEqual(await labels(), before);
-
-  const present = await headings(page);
-  assert.match(present, /^\d earlier/);
-  assert.doesNotMatch(present, /C cannot commit/);
-  await page.mouse.wheel(0, -120);
-  await until(async () => /C cannot commit x=1.* later$/.test(await headings(page)), "the first write");
+  await page.mouse.move(450, 300);
+  await page.mouse.wheel(0, -2000);
+  await until(async () => /^C wins term 1/.test(await first()), "the first outcome");
   assert.equal((await playhead(page)).clock, "1.480 s");
-  await page.locator(".episodes button").last().click();
-  await until(async () => (await headings(page)) === present, "the present");
+
+  await telling(page, () => button(page, "One message").click());
+  assert.match(await headingAt(page, await middle(page, ".episodes button")), /C steps down/);
 });
 
 /** @param {Page} page */
 const laneAnswers = async (page) => [...new Set(await page.locator(".answer-text title").allTextContents())].sort().join(" | ");
 
-test("a heading, a count, a waiting call and a key each ask why not, and the board comes back", async (t) => {
+test("a heading, a count, a waiting call and a key each ask why not, and the story comes back", async (t) => {
   const page = await visit(t, link(640), { context: { reducedMotion: "reduce" } });
   const dots = () => page.locator(".layer-marks circle").evaluateAll((all) => all.map((it) => `${it.getAttribute("cx")} ${it.getAttribute("cy")}`));
   const before = await dots();
 
   for (const ask of [
     () => page.getByRole("button", { name: /^C cannot commit x=1/ }).click(),
-    () => page.locator("svg.body .state-cell").last().click(),
+    async () => page.mouse.click(...(await middle(page, "svg.body .state-cell"))),
     () => page.locator('svg.body [data-target^="op c1"]').last().click(),
     () => page.keyboard.press("y"),
   ]) {
@@ -170,7 +166,7 @@ detail("an answer from a presentation travels in a link and an embed, and a step
   await page.locator(".answer-line").waitFor({ state: "detached" });
 });
 
-test("what is drawn stays through a call's phases, a crash and a panel", async (t) => {
+test("what is drawn stays through a call's phases and a crash", async (t) => {
   const page = await visit(t, "#2pc?quiet&p.phases=true", { context: { reducedMotion: "reduce" } });
   const dots = () => page.locator(".layer-marks circle").evaluateAll((all) => all.map((it) => `${it.dataset.target} ${it.getAttribute("cx")} ${it.getAttribute("cy")}`));
   await button(page, "Transact…").click();
@@ -181,7 +177,7 @@ test("what is drawn stays through a call's phases, a crash and a panel", async (
     await button(page, "Crash…").click();
     await telling(page, () => page.getByRole("button", { name: /^Crash C/ }).click());
   };
-  for (const act of [next, crash, () => button(page, "Panels").click(), next]) {
+  for (const act of [next, crash, next]) {
     await idle(page);
     const before = await dots();
     await act();
@@ -249,29 +245,33 @@ test("gestures change the run in the story", async (t) => {
     await idle(page);
   };
   const head = 'svg.body [data-target^="head c2"]';
+  const inSight = async (selector) => {
+    await page.locator(selector).last().evaluate((mark) => mark.scrollIntoView({ block: "center" }));
+    return middle(page, selector);
+  };
 
-  await edits(async () => drag(page, await middle(page, head), 40), /c2 → B .* arrives at/);
-  await edits(async () => drag(page, await middle(page, 'svg.body [data-target="begin 1"]'), -15), /^Changed/);
+  await edits(async () => drag(page, await inSight(head), 0, 40), /c2 → B .* arrives at/);
+  await edits(async () => drag(page, await inSight('svg.body [data-target="begin 1"]'), 0, -15), /^Changed/);
   await edits(async () => {
-    const [x] = await middle(page, ".episodes button");
-    const [, y] = await middle(page, '.lane-ahead[data-target="lane E"]');
-    await drag(page, [x, y - 20], 0, 36);
+    const [, y] = await inSight(".episodes button");
+    const [x] = await middle(page, '.lane-ahead[data-target="lane E"]');
+    await drag(page, [x - 20, y + 40], 36);
   }, /E \|/);
   await edits(async () => {
-    await page.mouse.click(...(await middle(page, head)), { button: "right" });
+    await page.mouse.click(...(await inSight(head)), { button: "right" });
     await page.locator('[data-sheet="message"]').getByRole("button", { name: "Lost" }).click();
   }, /c2 → B/);
   assert.equal((await script(page)).length, scenario.script.length);
 });
 
-detail("a dragged playhead comes back with the pointer, although the columns move", async (t) => {
+detail("a dragged playhead comes back with the pointer", async (t) => {
   const page = await visit(t, link(1480));
   const before = await headings(page);
   const [x, y] = await middle(page, 'svg.body [data-target="now"]');
   await page.mouse.move(x, y);
   await page.mouse.down();
   await idle(page);
-  await page.mouse.move(x - 500, y, { steps: 3 });
+  await page.mouse.move(x, y - 250, { steps: 3 });
   await until(async () => (await headings(page)) !== before, "an earlier moment");
   await page.mouse.move(x, y, { steps: 3 });
   await idle(page);
@@ -280,8 +280,7 @@ detail("a dragged playhead comes back with the pointer, although the columns mov
 
 detail("on a phone the story's end stays in sight", async (t) => {
   const page = await visit(t, link(1480), { viewport: { width: 390, height: 844 } });
-  const [, y] = await middle(page, ".episodes button");
-  assert.match(await page.evaluate((y) => document.elementFromPoint(40, y).ariaLabel, y), /C steps down/);
+  assert.match(await headingAt(page, await middle(page, ".episodes button")), /C steps down/);
 });
 
 detail("on a phone a prepared story has its verbs in a sheet", async (t) => {

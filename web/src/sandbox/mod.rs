@@ -201,7 +201,6 @@ fn Layout(&LayoutProps { ref embedding, narrow, spare_columns, hall_px }: &Layou
         is_looking.then_some("looking"),
         is_choosing.then_some("choosing"),
         narrow.then_some("narrow"),
-        doc.editing().has_text.then_some("of-moves"),
         has_editor.then_some("programming"),
         has_rule.then_some("ruled"),
         has_demos.then_some("listing"),

@@ -20,12 +20,11 @@ mod news;
 mod remarks;
 mod start;
 
-use std::collections::BTreeMap;
-
 use lightcone_sim::ids::{EntryId, EventId, MsgId, OpSource};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Entry;
 use lightcone_sim::scenario::moves::{MAX_MOVES, PlayedMove};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::Instant;
 use lightcone_sim::validate::{MAX_ENTRIES, MAX_UNTIL};
 use lightcone_sim::{Action, Growing, NodeId, Ns, ProtocolEntry, Scenario, Session};
@@ -50,7 +49,7 @@ pub(crate) struct Player<'a> {
     /// The index of the first *open* move: the last move with `Start::Afterwards`. The later moves overlap it.
     pub open: usize,
     /// The messages that the open moves have caused.
-    flights: BTreeMap<MsgId, Flight>,
+    flights: Map<MsgId, Flight>,
     /// All messages that have been in flight since the first open move began.
     pub recent: Vec<MsgId>,
     /// The messages that an exception makes late for a given time.
@@ -156,7 +155,7 @@ impl<'a> Player<'a> {
             made: made.collect(),
             kept,
             open: kept,
-            flights: BTreeMap::new(),
+            flights: Map::new(),
             recent: Vec::new(),
             delayed: Vec::new(),
             now: end.unwrap_or(Key::START),

@@ -15,7 +15,7 @@ use crate::scenario::{Entry, Features, Target};
 use crate::session::PendingItem;
 use crate::trace::{FateKind, MessageRecord, NEVER};
 use crate::validate::BadScenario;
-use crate::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session};
+use crate::{Action, NodeId, Ns, ProtocolEntry, Scenario, Session, sorted};
 
 /// The messages that have arrived are forgotten this often, so that a long wait does not slow down later moves.
 const STEPS_BETWEEN_SWEEPS: usize = 256;
@@ -93,7 +93,7 @@ impl Growing {
 
         let mut due: Vec<_> =
             messages.chain(timers).filter(|&(key, _)| key > now && key.at != Ns::NEVER).collect();
-        due.sort();
+        sorted::sort(&mut due);
         due
     }
 
@@ -190,7 +190,7 @@ impl Growing {
             keys.extend(engine.set_again(id, self.last));
         }
 
-        keys.sort();
+        sorted::sort(&mut keys);
         keys.dedup();
         engine.queue.clear();
         keys.into_iter().for_each(|key| engine.enqueue(key));

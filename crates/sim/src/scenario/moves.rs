@@ -107,9 +107,9 @@ impl Trace {
         Some(&self.moves().iter().find(|it| it.entries.first() == Some(&entry))?.call.as_ref()?[0])
     }
 
-    /// Groups consecutive moves that share one column and heading. A move joins the previous one if both start at
+    /// Groups consecutive moves that share one title. A move joins the previous one if both start at
     /// once, if it has no title, or if the previous one sent no messages (a crash, for example).
-    pub fn move_columns(&self) -> impl Iterator<Item = &[PlayedMove]> {
+    pub fn move_groups(&self) -> impl Iterator<Item = &[PlayedMove]> {
         self.moves().chunk_by(|one, next| {
             next.start() == one.start() || next.title.is_empty() || one.at == one.end && !one.title.is_empty()
         })

@@ -12,6 +12,7 @@ use super::cut::change_at;
 use crate::Session;
 use crate::ids::{EventId, MsgId, OpId, OpSource};
 use crate::order::Key;
+use crate::sorted;
 use crate::trace::{Cause, EventKind, OpRecord, Trace};
 
 /// A call has at most this many phases. The limit is needed because a wave may never end, as with a circling token.
@@ -55,7 +56,7 @@ impl Story {
             beats.extend((is_scripted && self.call_at(episode.event()).is_none()).then(|| episode.lead().at));
         }
 
-        beats.sort();
+        sorted::sort(&mut beats);
         beats.dedup();
         let last = beats.last().copied();
         beats.extend(
@@ -64,7 +65,7 @@ impl Story {
 
         if self.is_empty() {
             beats.extend(trace.plain_beats());
-            beats.sort();
+            sorted::sort(&mut beats);
             beats.dedup();
         }
         beats

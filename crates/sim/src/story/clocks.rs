@@ -103,7 +103,7 @@ impl TrueRun {
         let told =
             story.outcomes.iter().enumerate().map(|(position, it)| (it.at.at, it.event, Some(position)));
         let mut outcomes: Vec<_> = declared.chain(told).filter(|it| it.0 >= from).collect();
-        outcomes.sort();
+        sorted::sort(&mut outcomes);
 
         let known =
             outcomes.get(MAX_OUTCOMES).map_or(run.trace().reached(), |it| it.0).since(MAX_OUTCOME_DELAY);

@@ -324,8 +324,8 @@ impl StoryBuilder<'_> {
 
     /// Whether a monitor has already reported the outcome's topic in an earlier episode.
     fn follows_monitor(&self, outcome: &Outcome) -> bool {
-        let own_column = if outcome.joins { self.last_episode().count() } else { 0 };
-        let mut earlier = self.story.outcomes.iter().rev().skip(own_column).take(MAX_LOOKBACK);
+        let own_episode = if outcome.joins { self.last_episode().count() } else { 0 };
+        let mut earlier = self.story.outcomes.iter().rev().skip(own_episode).take(MAX_LOOKBACK);
         earlier.any(|it| matches!(it.kind, Kind::Observed { .. }) && it.kind.has_topic_of(outcome.kind))
     }
 
@@ -435,7 +435,7 @@ impl StoryBuilder<'_> {
     }
 
     /// Whether the outcome is an answer of rank `Background`, and most of its messages were sent before the last
-    /// episode's first outcome. In a column of its own, its arrows would tangle with that episode's, so it joins the
+    /// episode's first outcome. In an episode of its own, its arrows would tangle with that episode's, so it joins the
     /// episode without its messages.
     fn overlaps(&self, outcome: &Outcome) -> bool {
         let is_answer = outcome.rank == Rank::Background && matches!(outcome.kind, Kind::Answer(_));

@@ -20,7 +20,7 @@ impl Story {
             }
         }
 
-        beats.sort();
+        sorted::sort(&mut beats);
         beats.dedup();
         beats
     }
@@ -45,7 +45,7 @@ impl Trace {
         }
         events.extend(self.turns());
         let mut beats: Vec<Key> = events.into_iter().filter_map(|id| self.end_of_step(id)).collect();
-        beats.sort();
+        sorted::sort(&mut beats);
         beats.dedup();
         beats
     }

@@ -156,8 +156,7 @@ pub(crate) struct Declaration {
     is_settled: bool,
 }
 
-/// Consecutive outcomes that share a heading, and the messages that led to them. The diagram draws an episode as one
-/// column.
+/// Consecutive outcomes that share a heading, and the messages that led to them.
 #[derive(Clone, Copy, Debug)]
 pub struct Episode<'a> {
     story: &'a Story,

@@ -5,7 +5,7 @@ use super::{Episode, Kind, Story};
 use crate::ids::MsgId;
 use crate::order::Key;
 use crate::protocol::Rank;
-use crate::{Session, words};
+use crate::{Session, sorted, words};
 
 impl Episode<'_> {
     /// Whether the step that declares the lead outcome also informs other servers, as a 2PC coordinator does when it
@@ -54,7 +54,7 @@ impl Story {
             beats.push(Key::end_of(first.end));
         }
 
-        beats.sort();
+        sorted::sort(&mut beats);
         beats.dedup();
         beats
     }

@@ -75,7 +75,11 @@ impl Program {
             let path = entry.map_err(unread)?.path();
             let bytes = fs::read(&path).map_err(unread)?;
             match path.file_name().and_then(|name| name.to_str()).unwrap_or_default() {
-                "program.js" => program.script = String::from_utf8_lossy(&bytes).into_owned(),
+                // Its indentation would be a kilobyte of the first view.
+                "program.js" => {
+                    let script = String::from_utf8_lossy(&bytes);
+                    program.script = script.lines().flat_map(|line| [line.trim_start(), "\n"]).collect();
+                }
                 "program_bg.wasm" => program.main = bytes,
                 "chunks.json" => {
                     let chunks = serde_json::from_slice(&bytes);

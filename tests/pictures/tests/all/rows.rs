@@ -90,6 +90,13 @@ fn roles_and_states_stand_below_their_lanes() {
 }
 
 #[test]
+fn a_long_log_shows_its_last_entries() {
+    let writes: String = (1..=5).map(|value| format!("; write x={value} at A")).collect();
+    let told = words(&picture(&format!("raft; A times out{writes}"), Size::Slide));
+    assert!(["voted", "log 3 x=3", "log 5 x=5"].iter().all(|it| told.contains(it)), "{told}");
+}
+
+#[test]
 fn a_partition_that_leaves_a_server_out_names_its_links() {
     let whole = words(&picture("raft; A times out; partition A | B C", Size::Slide));
     assert!(whole.contains("partition A | B C") && !whole.contains("cuts"), "{whole}");

@@ -63,16 +63,17 @@ pub fn random_moves() -> Vec<String> {
     sample((0..).zip(protocols)).map(mix).collect()
 }
 
-/// The messages that have an arrow, but whose words no label has.
+/// The messages that have an arrow, but whose words no label has. Only a long word may be broken.
 fn unnamed(session: &dyn Session, scene: &Scene) -> Vec<String> {
     let squeezed = |text: &str| text.replace(' ', "");
-    let written = squeezed(&words(scene));
+    let (spaced, written) = (words(scene), squeezed(&words(scene)));
+    let is_broken = |word: &str| word.chars().count() <= 10 && !spaced.contains(word);
     let labels = shapes(scene, "arrow").filter_map(|shape| match shape.target? {
         Target::Message(id) => Some(session.message(id)?.label),
         _ => None,
     });
     labels
-        .filter(|label| !written.contains(&squeezed(label)))
+        .filter(|label| !written.contains(&squeezed(label)) || label.split(' ').any(is_broken))
         .map(|label| format!("“{label}” has no label"))
         .collect()
 }

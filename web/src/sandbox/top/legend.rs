@@ -83,8 +83,8 @@ const SIGNS: &[(&[(&str, &str)], &str)] = &[
     (&[("glow", "M10 8H34"), ("lane thin", "M2 8H42")], "turquoise: what your last change may have affected"),
     (&[("break-edge", "M4 8h16m-2 5l4 -10m4 0l-4 10m2 -5h16")], "a quiet period that is left out"),
     (
-        &[("lane thin", "M2 1H42M2 15H42"), ("arrow", "M17 1l5 14l5 -14")],
-        "a narrow column: an older episode, with its arrows and fewer labels",
+        &[("late-join", "M2 8H24"), ("arrow", "M24 8H34"), ("head", "M34 4l8 4l-8 4z")],
+        "a message that arrives late",
     ),
 ];
 
@@ -100,7 +100,6 @@ pub fn legend() -> Html {
     html! {
         <ul class="legend">
             { for SIGNS.iter().map(sign) }
-            <li key="earlier"><span class="sign">{ "‹ 3" }</span><span>{ "“3 earlier”: columns that have slid off; a click slides back to them" }</span></li>
             <li key="disk"><span class="sign">{ icon(Sign::Disk) }</span><span>{ "on disk: it survives a crash" }</span></li>
             <li key="log"><span class="sign"><span class="log-item">{ "x=2" }</span></span><span>{ "in the log, not known to be committed" }</span></li>
         </ul>

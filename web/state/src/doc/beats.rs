@@ -2,6 +2,7 @@
 
 use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
+use lightcone_sim::sorted;
 
 use crate::doc::OpenDocument;
 use crate::gesture;
@@ -42,7 +43,7 @@ impl OpenDocument {
             beats.extend(self.demo_stops().iter().map(|stop| stop.at));
         }
 
-        beats.sort();
+        sorted::sort(&mut beats);
         beats.dedup();
         beats
     }

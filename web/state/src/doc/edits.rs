@@ -224,7 +224,7 @@ fn forget_arrivals(scenario: &mut Scenario, message: MsgId, from: Ns) {
 }
 
 /// Computes the light cone of the edit from the current scenario to `scenario`. `None` in a run of moves, where the
-/// move's own column shows its effect.
+/// move's own rows show its effect.
 fn touch(doc: &OpenDocument, scenario: &Scenario, run: &Run, back: bool) -> Option<Touch> {
     if !Editing::of(scenario).has_times {
         return None;

@@ -53,7 +53,7 @@ pub(crate) fn after_outcome(
 /// The first moment after `after` that comes just before a move, or `NEVER`. If no message is sent before the
 /// first move, the start of the run belongs to that move.
 pub(crate) fn end_of_move(trace: &Trace, after: Key) -> Key {
-    let ends = trace.move_columns().map(|moves| moves[0].just_before());
+    let ends = trace.move_groups().map(|moves| moves[0].just_before());
     let is_silent = |end| events_between(trace, Key::START, end).iter().all(|&id| trace.sends(id).is_empty());
     ends.enumerate()
         .find(|&(index, end)| end > after && (index > 0 || !is_silent(end)))

@@ -1,6 +1,5 @@
-//! Chooses the *cast* of a story's column: the events and messages that it draws. These are the marks of its episode,
-//! the reader's own calls, notes and edits, and all other events that are not routine. A *strong* message is emphasized
-//! and may get a label. The others are faint.
+//! Finds the *cast* of a section of a story: the events that it may draw. These are the marks of its episode, the reader's
+//! own calls, notes and edits, and other events that are not routine. A *strong* message among them must have an arrow.
 
 use lightcone_sim::ids::{EventId, MsgId, OpSource};
 use lightcone_sim::order::Key;
@@ -18,37 +17,27 @@ use crate::content::rivals::is_split_vote;
 use crate::content::state;
 use crate::content::waits::Wait;
 
-/// The maximum numbers of messages and of outcomes that an episode adds to a column. The latest are kept.
+/// The maximum numbers of messages and of outcomes that an episode adds to a section. The latest are kept.
 pub(crate) const MESSAGES: usize = 64;
 const OUTCOMES: usize = 16;
 
-/// The maximum number of marks with `Reason::Kept` in a column. The latest stay.
+/// The maximum number of kept events in a section. The latest stay.
 const MAX_KEPT_MARKS: usize = 48;
 
-/// On each side of the playhead, a cast adds up to `MAX_EXTRA_EVENTS` non-routine events, out of the nearest `MAX_SEARCHED_EVENTS` events.
+/// A cast has so many other events that are not routine, from among the first `MAX_SEARCHED_EVENTS` of its section.
 const MAX_EXTRA_EVENTS: usize = 32;
 const MAX_SEARCHED_EVENTS: usize = 300;
 
 pub(crate) const NEVER: Key = Key::end_of(Ns::NEVER);
-
-/// The reason why an event is drawn, from the least important to the most.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Reason {
-    /// The event is not routine.
-    Extra,
-    /// The event is an outcome, or it sends or receives a message or broadcast that led to one.
-    Episode,
-    /// The event is a fault, or the reader's own call, note or edit.
-    Kept,
-}
 
 /// The events and messages to draw for the time span that begins after `after` and ends at `end`.
 #[derive(Clone, Debug)]
 pub(crate) struct Cast {
     after: Key,
     end: Key,
-    pub events: Map<Key, (EventId, Reason)>,
-    /// The messages that get labels. All others are faint.
+    pub events: Map<Key, EventId>,
+    /// The events that always have a dot: faults, and the reader's own calls, notes and edits.
+    pub kept: Set<EventId>,
     pub strong: Set<MsgId>,
     /// The messages of all-to-all phases for which a band stands.
     pub meshed: Set<MsgId>,
@@ -60,9 +49,7 @@ pub(crate) struct Thread {
     strong: Vec<MsgId>,
     /// The rest of each broadcast, which the quorum did not need.
     faint: Vec<MsgId>,
-    /// The nodes that take part in an all-to-all phase. Empty if the episode has none.
-    pub mesh: Vec<NodeId>,
-    /// The messages of that phase.
+    /// The messages of its all-to-all phases.
     meshed: Vec<MsgId>,
 }
 
@@ -116,7 +103,6 @@ impl Thread {
 
         for id in all.into_iter().filter(|phase| phase.is_mesh()).flat_map(|phase| phase.messages) {
             let Some(message) = trace.message(id) else { continue };
-            self.mesh.extend([id.node, message.to]);
             self.meshed.push(id);
             if message.to != node && !message.by_hand {
                 self.faint.extend(self.strong.extract_if(.., |own| *own == id));
@@ -136,14 +122,15 @@ impl Cast {
         end: Key,
     ) -> Cast {
         let trace = session.trace();
-        let mut cast = Cast { after, end, events: Map::new(), strong: Set::new(), meshed: Set::new() };
+        let mut cast =
+            Cast { after, end, events: Map::new(), kept: Set::new(), strong: Set::new(), meshed: Set::new() };
         for &(_, id) in story.faults(end).iter().rev().take(MAX_KEPT_MARKS) {
-            cast.add(trace, id, Reason::Kept);
+            cast.keep(trace, id);
         }
 
         for id in own_calls(trace, end) {
-            cast.add(trace, id, Reason::Kept);
-            sent(trace, id).for_each(|message| cast.add_strong(trace, message, Reason::Episode));
+            cast.keep(trace, id);
+            sent(trace, id).for_each(|message| cast.add_strong(trace, message));
         }
         for entry in &session.scenario().script {
             match entry.action.target() {
@@ -153,14 +140,18 @@ impl Cast {
                 Target::Timer(id) if ink.has(Ink::MOVE_TITLES) => {
                     let Some(timer) = trace.timer(id).filter(|it| it.fired) else { continue };
                     let event = EventId { node: id.node, index: timer.over };
-                    cast.add(trace, event, Reason::Kept);
-                    sent(trace, event).for_each(|message| cast.add_strong(trace, message, Reason::Episode));
+                    cast.keep(trace, event);
+                    sent(trace, event).for_each(|message| cast.add_strong(trace, message));
                 }
-                Target::Message(id) | Target::Copy(id) => cast.add_strong(trace, id, Reason::Kept),
-                Target::Remark(id) | Target::Activation(id) => cast.add(trace, id, Reason::Kept),
+                Target::Message(id) | Target::Copy(id) => {
+                    cast.strong.insert(id);
+                    ends(trace, id).for_each(|event| cast.keep(trace, event));
+                }
+                Target::Remark(id) | Target::Activation(id) => cast.keep(trace, id),
                 Target::Timer(id) => {
                     let end = trace.timer(id).map(|timer| EventId { node: id.node, index: timer.over });
-                    cast.keep(trace, end.into_iter().filter(|&end| earliness(session, end).is_some()));
+                    let early = end.filter(|&end| earliness(session, end).is_some());
+                    early.into_iter().for_each(|end| cast.keep(trace, end));
                 }
                 _ => {}
             }
@@ -168,46 +159,37 @@ impl Cast {
 
         let too_old = cast.events.keys().nth_back(MAX_KEPT_MARKS).copied();
         cast.events.retain(|&at, _| Some(at) > too_old);
+        cast.kept = cast.kept.iter().copied().filter(|&id| Some(key_of(trace, id)) > too_old).collect();
 
         let is_unfolded = |&id: &MsgId| handler(trace, id, NEVER).is_none_or(|it| unfolded.contains(&it));
         for &id in unfolded.iter().take(2 * MESSAGES) {
-            cast.add(trace, id, Reason::Kept);
+            cast.keep(trace, id);
             cast.strong.extend(sent(trace, id).take(MESSAGES).filter(is_unfolded));
             cast.strong.extend(trace.received_at(id).filter(|message| message.is_copy()));
         }
         cast
     }
 
-    /// Adds the events that an author has chosen, as kept marks. Skips cut and heal events: a partition has one on
-    /// every lane, and is already kept once as a fault.
-    pub fn keep(&mut self, trace: &Trace, events: impl Iterator<Item = EventId>) {
-        let has_dot = |&id: &EventId| {
-            trace.event(id).is_some_and(|it| !matches!(it.kind, EventKind::Cut | EventKind::Heal))
-        };
-        events.filter(has_dot).for_each(|id| self.add(trace, id, Reason::Kept));
-    }
-
-    /// Adds the marks of an episode, which may end in another column.
+    /// Adds the marks of an episode, which may end in another section.
     pub fn add_episode(&mut self, trace: &Trace, episode: Episode<'_>, thread: &Thread) {
         let outcomes = episode.events().skip(episode.events().count().saturating_sub(OUTCOMES));
-        outcomes.chain([episode.event()]).for_each(|id| self.add(trace, id, Reason::Episode));
-        thread.strong.iter().for_each(|&id| self.add_strong(trace, id, Reason::Episode));
+        outcomes.chain([episode.event()]).for_each(|id| self.add(trace, id));
+        thread.strong.iter().for_each(|&id| self.add_strong(trace, id));
         self.meshed.extend(thread.meshed.iter().copied());
-        thread.faint.iter().for_each(|&id| self.add_message(trace, id, Reason::Episode));
+        thread.faint.iter().for_each(|&id| self.add_message(trace, id));
     }
 
     /// Adds the events at both ends of a timer's bar, and the message whose handler set the timer.
     pub fn add_wait(&mut self, trace: &Trace, wait: &Wait) {
-        [wait.set, wait.end].into_iter().for_each(|id| self.add(trace, id, Reason::Episode));
-        trace.received_at(wait.set).for_each(|id| self.add_strong(trace, id, Reason::Episode));
+        [wait.set, wait.end].into_iter().for_each(|id| self.add(trace, id));
+        trace.received_at(wait.set).for_each(|id| self.add_strong(trace, id));
     }
 
-    /// Adds the non-routine events around `now`. The search is limited, so this returns the first later moment that was
-    /// not searched, or `NEVER`.
+    /// Adds the other events that are not routine.
     ///
-    /// Also makes a non-routine message strong if no strong message has its kind yet. `rank` is that of the column's
+    /// Also makes a non-routine message strong if no strong message has its kind yet. `rank` is that of the section's
     /// episode. For a set-up or background episode, only the messages of the script's own calls can become strong.
-    pub fn add_extras(&mut self, session: &dyn Session, story: &Story, now: Key, rank: Option<Rank>) -> Key {
+    pub fn add_extras(&mut self, session: &dyn Session, story: &Story, rank: Option<Rank>) {
         let trace = session.trace();
         let is_extra = |&id: &EventId| {
             trace.event(id).is_some_and(|event| {
@@ -217,31 +199,23 @@ impl Cast {
                     && !story.is_routine(session, id)
             })
         };
-        let now = now.min(self.end).max(self.after);
-        let past = events_between(trace, self.after, now).iter().rev().take(MAX_SEARCHED_EVENTS).copied();
-        let future = events_between(trace, now, self.end);
-        let mut ahead = future.iter().take(MAX_SEARCHED_EVENTS).copied().filter(is_extra);
-        let mut extras: Vec<EventId> = past
-            .filter(is_extra)
-            .take(MAX_EXTRA_EVENTS)
-            .chain(ahead.by_ref().take(MAX_EXTRA_EVENTS))
-            .collect();
-        let unseen = ahead.next().or(future.get(MAX_SEARCHED_EVENTS).copied());
-        // Also look past the column's end: a routine step in this column may send a message whose receipt in the next
-        // column is not routine.
+        let own = events_between(trace, self.after, self.end).iter().take(MAX_SEARCHED_EVENTS);
+        let mut extras: Vec<EventId> = own.copied().filter(is_extra).take(MAX_EXTRA_EVENTS).collect();
+        // Also look past the section's end: a routine step in this section may send a message whose receipt in the next
+        // section is not routine.
         extras.extend(
             events_between(trace, self.end, NEVER).iter().take(MAX_EXTRA_EVENTS).copied().filter(is_extra),
         );
 
         for id in extras {
-            self.add(trace, id, Reason::Extra);
-            trace.received_at(id).for_each(|message| self.add_message(trace, message, Reason::Extra));
+            self.add(trace, id);
+            trace.received_at(id).for_each(|message| self.add_message(trace, message));
         }
 
         let kind = |&id: &MsgId| session.message(id).filter(|it| !it.routine).map(|it| it.kind);
         let told: Set<&str> = self.strong.iter().filter(|_| rank.is_some()).filter_map(kind).collect();
         let calls: Vec<EventId> = own_calls(trace, self.end).collect();
-        for &(id, _) in self.events.values() {
+        for &id in self.events.values() {
             if rank.is_none_or(|rank| rank > Rank::Background)
                 || calls.iter().any(|&call| story.are_of_one_wave(call, id))
             {
@@ -249,27 +223,33 @@ impl Cast {
                 self.strong.extend(messages.filter(|id| kind(id).is_some_and(|kind| !told.contains(kind))));
             }
         }
-        unseen.map_or(NEVER, |id| key_of(trace, id))
     }
 
-    fn add(&mut self, trace: &Trace, id: EventId, reason: Reason) {
+    fn add(&mut self, trace: &Trace, id: EventId) {
         let at = key_of(trace, id);
         if self.after < at && at <= self.end {
-            let (_, known) = self.events.get_or_insert(at, (id, reason));
-            *known = reason.max(*known);
+            self.events.insert(at, id);
         }
     }
 
-    fn add_message(&mut self, trace: &Trace, id: MsgId, reason: Reason) {
-        for event in trace.sender(id).into_iter().chain(handler(trace, id, NEVER)) {
-            self.add(trace, event, reason);
-        }
+    fn keep(&mut self, trace: &Trace, id: EventId) {
+        self.add(trace, id);
+        self.kept.insert(id);
     }
 
-    fn add_strong(&mut self, trace: &Trace, id: MsgId, reason: Reason) {
+    fn add_message(&mut self, trace: &Trace, id: MsgId) {
+        ends(trace, id).for_each(|event| self.add(trace, event));
+    }
+
+    fn add_strong(&mut self, trace: &Trace, id: MsgId) {
         self.strong.insert(id);
-        self.add_message(trace, id, reason);
+        self.add_message(trace, id);
     }
+}
+
+/// The events that send and handle a message.
+fn ends(trace: &Trace, id: MsgId) -> impl Iterator<Item = EventId> + use<> {
+    trace.sender(id).into_iter().chain(handler(trace, id, NEVER))
 }
 
 /// The events at which the script's latest calls up to `end` begin.

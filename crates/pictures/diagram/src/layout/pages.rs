@@ -20,8 +20,9 @@ impl Layout {
         if let Some(rows) = &self.rows {
             let is_named =
                 self.shows_states() && self.view.named_state().is_some_and(|names| !names.is_empty());
-            let pictures =
-                self.tail.folded().into_iter().filter(|_| is_named && rows.feet.shelves.is_empty());
+            let folded =
+                if rows.feet.shelves.is_empty() { self.tail.folded() } else { rows.feet.left_out.clone() };
+            let pictures = folded.into_iter().filter(|_| is_named);
             return rows.pieces.unplaced.iter().cloned().chain(pictures.map(str::to_owned)).collect();
         }
 

@@ -62,7 +62,7 @@ pub(super) fn answer(session: &dyn Session, story: &Story, subject: Subject, now
     sorted::sort_by_key(&mut answer.lanes, |lane| lane.node);
     sorted::sort(&mut answer.messages);
     answer.messages.dedup();
-    answer.events.sort();
+    sorted::sort(&mut answer.events);
     answer.events.dedup();
     Some(answer)
 }

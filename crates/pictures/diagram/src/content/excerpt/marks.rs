@@ -12,7 +12,7 @@ use crate::base::ink::Ink;
 use crate::base::view::View;
 use crate::content::background::broadcast;
 use crate::content::borders::{after_outcome, end_of_move, timeouts};
-use crate::content::cast::{Cast, MESSAGES, NEVER, Reason, Thread, events_between, handler, key_of, sent};
+use crate::content::cast::{Cast, MESSAGES, NEVER, Thread, events_between, handler, key_of, sent};
 use crate::content::focus::Marks;
 use crate::content::waits::{Wait, waits};
 
@@ -52,7 +52,7 @@ pub(crate) fn borders(session: &dyn Session, story: &Story, ink: Ink, span: Span
     let first = episodes.partition_point(|it| it.end() <= after).saturating_sub(1);
     let of_episodes = (first..episodes.len())
         .map(|index| after_outcome(session, story, ink, episodes[index], episodes.get(index + 1).copied()));
-    let of_moves = session.trace().move_columns().map(|moves| moves[0].just_before());
+    let of_moves = session.trace().move_groups().map(|moves| moves[0].just_before());
     let all: Set<Key> = of_episodes.chain(of_moves).filter(|&at| after < at && at < end).collect();
     all.iter().copied().collect()
 }
@@ -78,9 +78,11 @@ impl Chosen {
             }
             for wait in episodes[own.clone()].iter().flat_map(|&episode| waits(session, episode)) {
                 cast.add_wait(trace, &wait);
-                chosen.waits.push(wait);
+                if chosen.waits.iter().all(|known| (known.set, known.end) != (wait.set, wait.end)) {
+                    chosen.waits.push(wait);
+                }
             }
-            cast.add_extras(session, story, after, episodes[own.clone()].iter().map(|it| it.rank()).max());
+            cast.add_extras(session, story, episodes[own.clone()].iter().map(|it| it.rank()).max());
             chosen.add_meshes(session, view, &cast);
             chosen.add_section(session, &cast, &episodes[own], end);
             if ink.has(Ink::BACKGROUND) && after >= last.after {
@@ -133,12 +135,12 @@ impl Chosen {
         let kind = |id: MsgId| Some((session.message(id)?.label, trace.message(id)?.to));
         let replies: Set<_> = cast.strong.iter().filter_map(|&id| kind(id)).collect();
 
-        for (&at, &(event, reason)) in cast.events.iter() {
+        for (&at, &event) in cast.events.iter() {
             if trace.event(event).is_some_and(|it| changes_links(it.kind)) {
                 self.link_changes.push(at);
                 continue;
             }
-            if reason == Reason::Kept || outcomes.contains(&event) {
+            if cast.kept.contains(&event) || outcomes.contains(&event) {
                 self.events.insert(at, event);
             }
 

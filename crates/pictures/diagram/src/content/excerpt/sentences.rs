@@ -27,7 +27,7 @@ const MAX_WORDINGS: usize = 12;
 
 /// The moves that act within a span. Those that begin together share a title.
 pub(super) fn moves(trace: &Trace, Span { after, end }: Span) -> impl Iterator<Item = (Key, Item)> {
-    let all: Vec<_> = trace.move_columns().take_while(|moves| moves[0].start() <= end).collect();
+    let all: Vec<_> = trace.move_groups().take_while(|moves| moves[0].start() <= end).collect();
     let first = all.partition_point(|moves| moves[0].just_before() <= after).saturating_sub(1);
     let together =
         move |one: &PlayedMove, next: &PlayedMove| one.start().max(after) == next.start().max(after);
@@ -120,7 +120,7 @@ impl Excerpt {
     /// Counts the timeouts of each move that are not drawn, in one sentence for each series of a server.
     pub(super) fn add_repeats(&mut self, session: &dyn Session, chosen: &Chosen, span: Span) {
         let trace = session.trace();
-        let moves = trace.move_columns().map(|moves| moves[0].just_before());
+        let moves = trace.move_groups().map(|moves| moves[0].just_before());
         for part in sections(span, moves.filter(|&at| span.after < at && at < span.end).collect()) {
             for node in trace.nodes().iter() {
                 let all: Vec<Key> = timeouts(trace, node, part.after, part.end).collect();

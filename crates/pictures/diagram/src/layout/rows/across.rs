@@ -16,8 +16,8 @@ use crate::layout::bands::Band;
 use crate::layout::lanes::Lanes;
 use crate::layout::names;
 
-/// A narrower picture has no margin. Its sentences lie across the lanes.
-const LEAST_WIDTH_WITH_MARGIN: f64 = 42.0;
+/// A picture that cannot spare so much has no margin. Its sentences lie across the lanes.
+const LEAST_MARGIN: f64 = 11.5;
 /// The margin's least and greatest share of the width.
 const MARGIN_SHARE: (f64, f64) = (0.22, 0.36);
 /// The room beside an outer lane, for its state and its notes, in gaps.
@@ -29,8 +29,9 @@ const MAX_GAP: f64 = 16.0;
 const GAP_ACROSS: (f64, f64, f64) = (1.95, 4.6, 8.0);
 /// The width of a gap with a wall in it, in ordinary gaps.
 const WALLED: f64 = 1.7;
-/// What a wall takes from the two bays beside it.
-const WALL: f64 = 1.0;
+/// The least width of a wall, and the distance that a text keeps from one.
+const THIN_WALL: f64 = 0.8;
+const BESIDE_WALL: f64 = 0.1;
 /// The least and the usual distance that a text keeps from a lane.
 const BESIDE_LANE: (f64, f64) = (0.25, 0.55);
 /// The number of a client's messages that decide on which side it stands.
@@ -45,6 +46,7 @@ pub(super) struct Across {
     pub is_down: bool,
     pub gap: f64,
     beside_lane: f64,
+    widest_wall: f64,
     /// The width of the margin, which may be 0.
     pub margin: f64,
     pub width: f64,
@@ -106,34 +108,41 @@ impl Across {
                 sides.get(&pair[0]).zip(sides.get(&pair[1])).is_some_and(|(one, other)| one != other)
             })
         };
-        let steps: Vec<f64> =
-            order.windows(2).map(|pair| if is_walled(pair) { WALLED } else { 1.0 }).collect();
+        let walls = order.windows(2).filter(|pair| is_walled(pair)).count() as f64;
+        let plain = order.len() as f64 - 1.0 - walls + 2.0 * OUTSIDE;
+        let gaps = plain + walls * WALLED;
 
-        let gaps = steps.iter().sum::<f64>() + 2.0 * OUTSIDE;
         let is_down = view.flow == Flow::TopToBottom;
-        let word = longest_word(excerpt);
+        let word = excerpt.messages.values().map(|it| longest_word(&it.words)).fold(0.0, f64::max);
         let (margin, least, most) = match is_down {
             true => (margin(room, gaps), least_gap(session, word, &order), MAX_GAP),
             false => (MARGIN_ACROSS, if room > 0.0 { GAP_ACROSS.0 } else { GAP_ACROSS.1 }, GAP_ACROSS.2),
         };
-        // Without a margin, a word that does not fit beside a wall has nowhere else to go.
-        let is_tight = margin == 0.0 && steps.contains(&WALLED);
-        let least = if is_tight { least.max((2.0 * least + WALL) / WALLED) } else { least };
-        let gap = ((room - margin) / gaps).min(most).max(least);
-        let width = room.max(margin + gaps * gap);
-        let mut x = (margin + width - gaps * gap) / 2.0 + OUTSIDE * gap;
+        let even = ((room - margin) / gaps).min(most).max(least);
+        // A word also fits on each side of a wall.
+        let beside_wall = |beside_lane: f64| if is_down { word + beside_lane + BESIDE_WALL } else { 0.0 };
+        let walled = (WALLED * even).max(2.0 * beside_wall(BESIDE_LANE.0) + THIN_WALL);
+        let gap = ((room - margin - walls * walled) / plain).clamp(least, even);
+        let spare = (walled - THIN_WALL) / 2.0 - beside_wall(0.0);
+        let spare = if walls > 0.0 { spare } else { f64::INFINITY };
+        let beside_lane = if is_down { spare.min((gap - word) / 2.0) } else { gap / 6.0 };
+        let beside_lane = beside_lane.clamp(BESIDE_LANE.0, BESIDE_LANE.1);
+
+        let used = plain * gap + walls * walled;
+        let width = room.max(margin + used);
+        let mut x = (margin + width - used) / 2.0 + OUTSIDE * gap;
         let mut lanes = Vec::new();
-        for (&node, step) in order.iter().zip(steps.iter().chain([&0.0])) {
+        for (index, &node) in order.iter().enumerate() {
             lanes.push((node, x));
-            x += step * gap;
+            x += if order.get(index..index + 2).is_some_and(is_walled) { walled } else { gap };
         }
         Across {
             lanes,
             walls: Vec::new(),
             is_down,
             gap,
-            beside_lane: if is_down { (gap - word) / 2.0 } else { gap / 6.0 }
-                .clamp(BESIDE_LANE.0, BESIDE_LANE.1),
+            beside_lane,
+            widest_wall: (walled - 2.0 * beside_wall(beside_lane)).max(THIN_WALL),
             margin,
             width,
             states_length: 0.0,
@@ -152,17 +161,16 @@ impl Across {
         )
     }
 
-    pub fn add_walls(&mut self, scenario: &Scenario, bands: &[Band], em: f64) {
+    /// Also narrows the walls that would leave no room for a word beside them.
+    pub fn add_walls(&mut self, scenario: &Scenario, bands: &mut [Band], em: f64) {
         for band in bands {
             let Some(words) = wall_words(scenario, band, &self.lanes) else { continue };
-            let between = band.strips.iter().filter(|strip| strip.lanes.0 != strip.lanes.1);
-            self.walls.extend(between.map(|it| Wall {
-                left: it.near / em,
-                right: it.far / em,
-                words: words.clone(),
-                from: band.from,
-                to: band.to,
-            }));
+            for strip in band.strips.iter_mut().filter(|strip| strip.lanes.0 != strip.lanes.1) {
+                let excess = (strip.far - strip.near - self.widest_wall * em).max(0.0) / 2.0;
+                (strip.near, strip.far) = (strip.near + excess, strip.far - excess);
+                let (left, right) = (strip.near / em, strip.far / em);
+                self.walls.push(Wall { left, right, words: words.clone(), from: band.from, to: band.to });
+            }
         }
     }
 
@@ -185,8 +193,9 @@ impl Across {
     /// The stretches between lanes and walls in which a text can stand, from left to right.
     pub fn bays(&self, now: Key) -> Vec<(f64, f64)> {
         let lanes = self.lanes.iter().map(|&(_, x)| (x - self.beside_lane, x + self.beside_lane));
-        let mut posts: Vec<(f64, f64)> =
-            lanes.chain(self.walls_at(now).map(|it| (it.left - 0.1, it.right + 0.1))).collect();
+        let mut posts: Vec<(f64, f64)> = lanes
+            .chain(self.walls_at(now).map(|it| (it.left - BESIDE_WALL, it.right + BESIDE_WALL)))
+            .collect();
         posts.extend([(0.0, self.margin + 0.1), (self.width - 0.2, self.width)]);
         sorted::sort_by(&mut posts, |one, other| one.0 < other.0);
         posts.windows(2).map(|pair| (pair[0].1, pair[1].0)).filter(|(left, right)| left < right).collect()
@@ -195,11 +204,8 @@ impl Across {
 
 /// The margin takes what the lanes can spare. It does not depend on the sentences, so that no new one moves a lane.
 fn margin(room: f64, gaps: f64) -> f64 {
-    if room < LEAST_WIDTH_WITH_MARGIN {
-        0.0
-    } else {
-        (room - gaps * AMPLE_GAP).clamp(room * MARGIN_SHARE.0, room * MARGIN_SHARE.1)
-    }
+    let margin = (room - gaps * AMPLE_GAP).clamp(room * MARGIN_SHARE.0, room * MARGIN_SHARE.1);
+    if margin < LEAST_MARGIN { 0.0 } else { margin }
 }
 
 /// A partition that leaves a server out names the links that it cuts. Its wall alone would suggest more.
@@ -221,10 +227,9 @@ fn wall_words(scenario: &Scenario, band: &Band, lanes: &[(NodeId, f64)]) -> Opti
     ))
 }
 
-/// The width that the longest word of any label needs.
-fn longest_word(excerpt: &Excerpt) -> f64 {
-    let words = excerpt.messages.values().flat_map(|it| it.words.split_whitespace());
-    words.map(|word| width(word, BOLD).min(LONG_WORD / 2.0) + 0.3).fold(0.0, f64::max)
+/// The width that the longest word of a label needs. A very long one may be broken.
+pub(super) fn longest_word(label: &str) -> f64 {
+    label.split_whitespace().map(|word| width(word, BOLD).min(LONG_WORD / 2.0) + 0.3).fold(0.0, f64::max)
 }
 
 /// A gap holds such a `word`, and the name of any lane.

@@ -15,7 +15,7 @@ use crate::layout::tail::cells::{LINE, box_width, height_of, wide};
 
 /// The most pictures of state below a lane, and the most rows that they take together.
 const MAX_PICTURES: usize = 3;
-const MAX_ROWS: usize = 4;
+const MAX_ROWS: usize = 5;
 /// The most rows of one picture. A log has a row for each of its last entries.
 const MAX_ROWS_EACH: usize = 3;
 /// The gap between the feet of two lanes.
@@ -29,6 +29,8 @@ pub(crate) struct Feet {
     pub names: f64,
     /// The pictures below the lanes. If they do not fit there, this is empty and the tail has them in a table.
     pub shelves: Vec<Shelf>,
+    /// The pictures that the shelves have no room for.
+    pub left_out: Vec<&'static str>,
 }
 
 /// The rows of one picture of state, below all lanes.
@@ -49,7 +51,12 @@ impl Feet {
 
     /// Changes the tail of `stage`, which is a table, to fit the feet. Horizontal lanes keep the table, and have their
     /// roles at their heads.
-    pub(super) fn make_room(stage: &mut Layout, session: &dyn Session, across: &Across) -> Feet {
+    pub(super) fn make_room(
+        stage: &mut Layout,
+        session: &dyn Session,
+        across: &Across,
+        shows_states: bool,
+    ) -> Feet {
         if !across.is_down {
             return Feet::default();
         }
@@ -61,14 +68,19 @@ impl Feet {
         let survey = stage.tail.survey.clone();
         let subjects =
             survey.columns().iter().enumerate().filter(|(_, it)| !it.is_count && !it.within.is_empty());
-        let mut shelves: Vec<Shelf> = Vec::new();
-        let mut used = 0;
-        for (index, subject) in subjects.take(MAX_PICTURES) {
-            match rows_of(subject, room).filter(|rows| used + rows <= MAX_ROWS && across.margin > 0.0) {
+        let (mut shelves, mut left_out, mut used) = (Vec::new(), Vec::new(), 0);
+        for (index, subject) in subjects {
+            let rows = rows_of(subject, room, MAX_ROWS - used).filter(|_| shelves.len() < MAX_PICTURES);
+            match rows {
                 Some(rows) => shelves.push(Shelf { subject: index, top: roles + used as f64 * LINE.0, rows }),
-                None => continue,
+                None => left_out.push(subject.name),
             }
-            used += shelves[shelves.len() - 1].rows;
+            used += rows.unwrap_or(0);
+        }
+        // The table has more room for each picture.
+        let lacks_named = !left_out.is_empty() && stage.view.named_state().is_some() && !shows_states;
+        if lacks_named || shelves.is_empty() || across.margin == 0.0 {
+            (shelves, left_out, used) = (Vec::new(), Vec::new(), 0);
         }
 
         let table = if shelves.is_empty() { stage.tail.size } else { 0.0 };
@@ -79,14 +91,15 @@ impl Feet {
             room,
             names: first.map_or(across.margin, |&node| across.x(node) - across.gap / 2.0 - 0.2),
             shelves,
+            left_out,
         }
     }
 }
 
-/// The rows that a picture needs below a lane. `None` if it is too wide or too tall.
-fn rows_of(subject: &Subject, room: f64) -> Option<usize> {
+/// The rows that a picture gets below a lane, of the `free` ones. `None` if it is too wide or too tall. A log can do with one.
+fn rows_of(subject: &Subject, room: f64, free: usize) -> Option<usize> {
     let rows = |cell: &Cell| match cell.order {
-        Order::Log(..) => (cell.log_length() as usize).min(MAX_ROWS_EACH),
+        Order::Log(..) => (cell.log_length() as usize).min(MAX_ROWS_EACH).min(free),
         _ => ((height_of(cell, room) / LINE.0 - 0.01).ceil() as usize).min(MAX_ROWS_EACH),
     };
     // A value can do without its version.
@@ -97,7 +110,8 @@ fn rows_of(subject: &Subject, room: f64) -> Option<usize> {
     let fits = |cell: &Cell| {
         matches!(cell.order, Order::Figure(_)) || cell.pieces.iter().all(|piece| least(piece) <= room)
     };
-    subject.within.iter().all(fits).then(|| subject.within.iter().map(rows).fold(1, usize::max))
+    let rows = subject.within.iter().map(rows).fold(1, usize::max);
+    (rows <= free && subject.within.iter().all(fits)).then_some(rows)
 }
 
 /// Breaks a role such as "follower, term 3" at its comma, if it does not fit one line.

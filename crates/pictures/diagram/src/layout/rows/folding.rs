@@ -84,7 +84,7 @@ impl Folding {
         causes.extend(waiting.filter(|_| stop.is_some_and(|it| !it.question.is_empty())));
 
         // A move folds as a whole, unless a part of it has a claim.
-        let starts: Vec<Key> = trace.move_columns().map(|moves| moves[0].just_before()).collect();
+        let starts: Vec<Key> = trace.move_groups().map(|moves| moves[0].just_before()).collect();
         let move_of = |at: Key| starts.partition_point(|&start| start < at);
         let claimed: Set<usize> =
             causes.iter().chain(&evidence).chain([&next]).map(|&at| move_of(at)).collect();

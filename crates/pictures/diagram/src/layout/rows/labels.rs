@@ -15,6 +15,9 @@ const LIFTS: [f64; 3] = [0.14, 0.45, 1.0];
 /// A label's positions within the room that its bay leaves, in the order of preference.
 const SHIFTS: [f64; 5] = [0.5, 0.25, 0.75, 0.0, 1.0];
 
+/// A shorter arrow has a level label.
+pub(super) const SHORT: f64 = 1.5;
+
 /// A text's lines, with the area that they would take.
 pub(super) struct Spot<'a> {
     pub area: Area,
@@ -30,7 +33,7 @@ pub(super) enum Side {
     Below,
     /// Level, before the start of a very short arrow.
     AtStart,
-    /// Level, below the arrow's end: for an arrow that is too short or too steep.
+    /// Level, below the arrow's end: for an arrow that is too short or too steep. Above a short one, if that is taken.
     AtEnd,
 }
 
@@ -56,14 +59,12 @@ pub(super) fn spots(arrow: Line, bay: (f64, f64), side: Side, lines: &[String]) 
 
     let half = half_size(lines);
     let x = arrow.to.0.min(bay.1 - half.0).max(bay.0 + half.0);
-    let spot = |below| Spot {
-        area: Area::upright(x, arrow.to.1 + below + half.1, half.0, half.1),
-        lines,
-        anchor: Anchor::Middle,
-        is_down: true,
-    };
+    let spot =
+        |y| Spot { area: Area::upright(x, y, half.0, half.1), lines, anchor: Anchor::Middle, is_down: true };
     let is_at_end = bay.0 - 1.0 < arrow.to.0 && arrow.to.0 < bay.1 + 1.0;
-    [0.55, 1.0].map(spot).into_iter().filter(|_| is_at_end).collect()
+    let below = [0.55, 1.0].map(|away| arrow.to.1 + away + half.1);
+    let above = ((arrow.to.0 - arrow.from.0).abs() < SHORT).then_some(arrow.from.1 - 0.3 - half.1);
+    below.into_iter().chain(above).map(spot).filter(|_| is_at_end).collect()
 }
 
 fn along(arrow: Line, bay: (f64, f64), side: Side, lines: &[String]) -> impl Iterator<Item = Spot<'_>> {

@@ -108,7 +108,7 @@ impl<'a> Plan<'a> {
         let mut bands = bands(session.scenario(), trace, &lanes, &view);
         bands.retain(|band| band.from <= rows.end.instant() && band.to > rows.after.instant());
         bands.iter_mut().for_each(|band| band.is_early = true);
-        across.add_walls(session.scenario(), &bands, em);
+        across.add_walls(session.scenario(), &mut bands, em);
 
         let stales = known.map_or_else(|| Rc::new(stales(session)), |(known, _)| known.stales.clone());
         let heads = if across.is_down { HEADS * em } else { gutter(session, &lanes, &view) };
@@ -140,7 +140,7 @@ impl<'a> Plan<'a> {
                     Some(survey) => stage.with_arranged(Tail { survey, ..Tail::default() }, session),
                     None => stage.with_tail(known.map(|(known, _)| known), session),
                 };
-                Feet::make_room(&mut stage, session, &across)
+                Feet::make_room(&mut stage, session, &across, rows.shows_states)
             }
         };
         if rows.shows_states {

@@ -151,7 +151,7 @@ pub(super) fn survey(session: &dyn Session, view: &View) -> Survey {
         let mut survey = Survey::new(session, Some(names), whole);
         // With many moves, the columns fit side by side only if they show just the logs, as Raft's Figure 8 does.
         let has_entries = |subject: &Subject| subject.within.iter().any(|cell| cell.log_length() > 0);
-        if session.trace().move_columns().count() > FEW_MOVES && survey.subjects.iter().any(has_entries) {
+        if session.trace().move_groups().count() > FEW_MOVES && survey.subjects.iter().any(has_entries) {
             survey.subjects.retain(has_entries);
         }
         return survey;

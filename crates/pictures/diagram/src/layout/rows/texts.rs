@@ -5,8 +5,8 @@ use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted;
 
-use super::across::Wall;
-use super::labels::{self, Side, Spot};
+use super::across::{Wall, longest_word};
+use super::labels::{self, SHORT, Side, Spot};
 use super::level;
 use super::pass::Pass;
 use super::pieces::{Owner, Stroke, Text, Way};
@@ -22,8 +22,6 @@ const AIR: (f64, f64) = (0.15, 0.06);
 const WORTH_FOR_ABOVE: f64 = 0.7;
 /// A round's label serves the arrows that begin within this distance of its row.
 const SHARED: f64 = 3.0;
-/// A shorter arrow has its label before its start.
-const SHORT: f64 = 1.5;
 /// Any other arrow is so much further from a label than its own.
 const APART: f64 = 0.45;
 
@@ -84,7 +82,12 @@ impl Pass<'_> {
         if words.is_empty() {
             return Some(());
         }
-        let is_short = strokes.iter().all(|it| (it.line.to.0 - it.line.from.0).abs() < SHORT);
+        // Only a very long word is ever broken.
+        let is_down = self.across.is_down;
+        let has_room = |bay: &(f64, f64)| !is_down || longest_word(words) <= bay.1 - bay.0 + 1e-6;
+        let is_short = strokes.iter().all(|it| {
+            (it.line.to.0 - it.line.from.0).abs() < SHORT || !self.bays_along(it).iter().any(has_room)
+        });
         let sides = match form {
             _ if !self.across.is_down => &[Side::Above, Side::Below][..],
             _ if is_short => &[Side::AtStart, Side::AtEnd][..],
@@ -95,9 +98,15 @@ impl Pass<'_> {
         for (&side, stroke) in sides.iter().flat_map(|side| strokes.iter().map(move |stroke| (side, stroke)))
         {
             let (start, end) = (stroke.line.from.0, stroke.line.to.0);
-            let mut bays = self.across.bays(stroke.from);
-            bays.retain(|bay| start.min(end) < bay.1 && bay.0 < start.max(end));
-            sorted::sort_by(&mut bays, |one, other| (one.0 - start).abs() < (other.0 - start).abs());
+            let before = self.bay_beside(start, (start - end).signum(), stroke.from);
+            let mut bays = match side {
+                Side::AtStart if start < end => {
+                    Vec::from_iter(before.map(|bay| (bay.0, bay.1.min(start - 0.1))))
+                }
+                Side::AtStart => Vec::from_iter(before.map(|bay| (bay.0.max(start + 0.1), bay.1))),
+                _ => self.bays_along(stroke),
+            };
+            bays.retain(|bay| has_room(bay) || form == Form::Crowded);
 
             let message = self.excerpt.message(stroke.id);
             let aura_of =
@@ -111,17 +120,7 @@ impl Pass<'_> {
                 Form::Whole | Form::MarginNotes => is_free(aura_of(spot, 0.0)),
                 _ => true,
             };
-            let bays = bays.into_iter().map(|bay| match side {
-                Side::AtStart if start < end => (bay.0, start - 0.1),
-                Side::AtStart => (start + 0.1, bay.1),
-                _ => bay,
-            });
-            let mut forms: Vec<_> = bays.map(|bay| (bay, self.forms(words, bay))).collect();
-            // Breaking a word is the last resort.
-            let is_whole = |(_, forms): &(_, Vec<Vec<String>>)| forms[0].join(" ").len() <= words.len();
-            if forms.iter().any(is_whole) && form < Form::Tight {
-                forms.retain(is_whole);
-            }
+            let forms: Vec<_> = bays.into_iter().map(|bay| (bay, self.forms(words, bay))).collect();
             let find = if self.across.is_down { labels::spots } else { level::spots };
             let mut spots = forms
                 .iter()
@@ -135,6 +134,15 @@ impl Pass<'_> {
             }
         }
         self.lacks(words, form)
+    }
+
+    /// The bays that a stroke passes, from its start on.
+    fn bays_along(&self, stroke: &Stroke) -> Vec<(f64, f64)> {
+        let (start, end) = (stroke.line.from.0, stroke.line.to.0);
+        let mut bays = self.across.bays(stroke.from);
+        bays.retain(|bay| start.min(end) < bay.1 && bay.0 < start.max(end));
+        sorted::sort_by(&mut bays, |one, other| (one.0 - start).abs() < (other.0 - start).abs());
+        bays
     }
 
     pub(super) fn add_notes(&mut self, end: &End, y: f64, coming: &[(Kind, Area)], form: Form) -> Option<()> {

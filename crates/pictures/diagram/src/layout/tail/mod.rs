@@ -407,7 +407,7 @@ impl Tail {
 }
 
 /// Tells the author which pictures are left out.
-fn no_room_for(pictures: &[&str], room: f64) -> Option<String> {
+pub(crate) fn no_room_for(pictures: &[&str], room: f64) -> Option<String> {
     listed("no room for", pictures, room)
 }
 

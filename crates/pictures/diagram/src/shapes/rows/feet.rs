@@ -20,6 +20,7 @@ use crate::layout::Layout;
 use crate::layout::names;
 use crate::layout::rows::feet::{Feet, Shelf, wrap_role};
 use crate::layout::tail::cells::{LINE, PlacedPiece, arrange, flow};
+use crate::layout::tail::no_room_for;
 use crate::shapes::heads::{summary, tint_place, title};
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::{Signs, extent};
@@ -121,6 +122,12 @@ pub(crate) fn draw(
             compare(session, now, name, &mut own);
         }
         draw_shelf(&mut signs, layout, feet, shelf, &own);
+    }
+    if let Some(note) =
+        no_room_for(&feet.left_out, layout.lanes.from / em - 1.0).filter(|_| !layout.shows_states())
+    {
+        signs.begin("folded".to_owned());
+        signs.folded((0.5, LINE.0 / 2.0), &note, &feet.left_out).for_author();
     }
     pen.shapes.extend(signs.shapes());
     pen.shapes
