@@ -8,7 +8,7 @@ import { open, turnStoryOff } from "./harness.mjs";
 turnStoryOff();
 
 test("Present hides the note on state that has no room", async (t) => {
-  const { page } = await open(t, { url: "#raft?t=700ms&nodes=9&view.story=true" });
+  const { page } = await open(t, { url: "#raft?t=700ms&nodes=12&view.story=true" });
   await ready(page);
   const note = page.locator("text.state-folded");
   await note.waitFor();

@@ -12,7 +12,7 @@ const RUNS = {
   "Raft at 1 s": "#raft?t=1s&view.story=true",
   "10,000 events": longRun(10_000, 0.5, { story: true }),
 };
-const MOST_RATIO = 3;
+const MOST_RATIO = 2.5;
 /** The browser compiles a function at its first call, so the first steps do not count. */
 const WARM_UP = 3;
 /** The page writes its address 250 ms after a step, and does nothing later. */
@@ -30,7 +30,7 @@ function snapshot() {
 
 /** Makes each key add an arrow to the copy and change its caption. */
 function drawOnKeys(scrolled) {
-  document.querySelector(".scroll").scrollLeft = scrolled;
+  document.querySelector(".scroll").scrollTop = scrolled;
   const body = document.querySelector("svg.body");
   const caption = document.querySelector(".last-event");
   caption.id = "changed";
@@ -40,7 +40,7 @@ function drawOnKeys(scrolled) {
     event.preventDefault();
     count += 1;
     const arrow = document.createElementNS(body.namespaceURI, "path");
-    arrow.setAttribute("d", `M${scrolled + 300 + count * 12} 200l60 120l-9 -6l8 -4l1 10`);
+    arrow.setAttribute("d", `M500 ${scrolled + 60 + count * 6}l120 30l-9 -6l-2 9l11 -3`);
     arrow.setAttribute("stroke", "black");
     body.append(arrow);
     caption.textContent = `B receives message ${count} from A.`;
@@ -52,7 +52,7 @@ async function openCopy({ page }, original) {
   const body = await original.evaluate(snapshot);
   await page.route(url, (route) => route.fulfill({ contentType: "text/html", body }));
   await page.goto(url);
-  await page.evaluate(drawOnKeys, await original.locator(".scroll").evaluate((scroll) => scroll.scrollLeft));
+  await page.evaluate(drawOnKeys, await original.locator(".scroll").evaluate((scroll) => scroll.scrollTop));
 }
 
 /** Milliseconds of the main thread for one step, with all that follows until the page is idle. */

@@ -47,7 +47,7 @@ test("clicks on lanes and messages, and a line between lanes, become moves", asy
     "the late messages arrive",
     "write x=1 at A, its append to B C lost",
     "A crashes",
-    "partition A B | C",
+    "partition A B c1 | C",
   ]);
 });
 

@@ -10,6 +10,7 @@ use std::path::Path;
 use crate::failure::Failure;
 use crate::html::hash;
 use crate::one;
+use crate::program::compact;
 use crate::project::Project;
 
 const SERVICE_WORKER_FILE: &str = "sw.js";
@@ -99,7 +100,7 @@ impl Build {
     fn worker(&self, source: &str) -> String {
         let head =
             [format!("const VERSION = {:?};", self.version), format!("const FILES = {:?};", self.pages)];
-        head.join("\n") + "\n" + source
+        head.join("\n") + "\n" + &compact(source)
     }
 }
 

@@ -75,11 +75,7 @@ impl Program {
             let path = entry.map_err(unread)?.path();
             let bytes = fs::read(&path).map_err(unread)?;
             match path.file_name().and_then(|name| name.to_str()).unwrap_or_default() {
-                // Its indentation would be a kilobyte of the first view.
-                "program.js" => {
-                    let script = String::from_utf8_lossy(&bytes);
-                    program.script = script.lines().flat_map(|line| [line.trim_start(), "\n"]).collect();
-                }
+                "program.js" => program.script = String::from_utf8_lossy(&bytes).into_owned(),
                 "program_bg.wasm" => program.main = bytes,
                 "chunks.json" => {
                     let chunks = serde_json::from_slice(&bytes);
@@ -96,7 +92,7 @@ impl Program {
     /// Returns the script as an ES module that loads its files from its own folder.
     pub fn module(&self) -> String {
         let module = if self.chunks.is_empty() { "" } else { MODULE_LOADER_SCRIPT };
-        format!("{module}{WORKER_SCRIPT}{}export default wasm_bindgen;\n", self.classic())
+        compact(&format!("{module}{WORKER_SCRIPT}{}export default wasm_bindgen;\n", self.classic()))
     }
 
     /// Returns the script as a classic script. The surrounding code must define a function `bytes` that loads the
@@ -122,6 +118,20 @@ impl Program {
         };
         self.chunks.iter().map(|(name, parts)| files(name, parts)).collect::<Vec<_>>().join(" ")
     }
+}
+
+/// Strips indentation, and the comments that begin a line. Assumes that no string has several lines.
+pub fn compact(script: &str) -> String {
+    let (mut rest, mut code) = (script.trim_start(), String::new());
+    while !rest.is_empty() {
+        let end = if rest.starts_with("/*") { "*/" } else { "\n" };
+        let (part, after) = rest.split_once(end).unwrap_or((rest, ""));
+        if !part.starts_with("/*") && !part.starts_with("//") {
+            code.extend([part.trim_end(), "\n"]);
+        }
+        rest = after.trim_start();
+    }
+    code
 }
 
 #[cfg(test)]
@@ -150,7 +160,13 @@ mod tests {
         let whole = Program { script: "let wasm_bindgen;\n".to_owned(), ..Program::default() };
         assert_eq!(
             whole.module(),
-            format!("{WORKER_SCRIPT}let wasm_bindgen;\nexport default wasm_bindgen;\n")
+            compact(WORKER_SCRIPT) + "let wasm_bindgen;\nexport default wasm_bindgen;\n"
         );
+    }
+
+    #[test]
+    fn a_compact_script_keeps_its_code() {
+        let script = "/**\n * Doubles.\n */\nfunction f(x) {\n  // Twice.\n\n  /** @type {number} */ const y = x\n    * 2;\n}\n";
+        assert_eq!(compact(script), "function f(x) {\nconst y = x\n* 2;\n}\n");
     }
 }

@@ -229,6 +229,7 @@ pub fn Picture(props: &ShareProps) -> Html {
             { props.omissions() }
             <p class="small" hidden={!is_strip}>{ "The whole run makes a very long picture. Enter a start and an end time, or choose a size." }</p>
             <p class="small" hidden={warning.is_none()}>{ warning.as_ref().map(|warning| format!("{warning}. Choose a shorter part of the run.")) }</p>
+            <p class="small" hidden={!laid.lacks_evidence()}>{ "The picture has no room for all of the evidence. Choose a larger size, or save slides." }</p>
             <p class="small" hidden={steps == 0}>{ format!("{steps} pictures{}", if too_many { format!(": too many at once. Enter a start and an end time that cover at most {MAX_STEPS}.") } else { ".".to_owned() }) }</p>
             <div>{ (*carried).as_ref().map(|carried| run_option(carried, &includes_run)) }</div>
             <div class="row" hidden={too_many}>{ buttons(choice.shown, svg, &saving) }</div>

@@ -33,7 +33,7 @@ impl Pass<'_> {
         let top = self.taken.floor().max(self.row) + OVERHANG / 2.0;
         let label = Area::upright(lanes.x, top + OVERHANG + half.1, half.0, half.1);
         let spot = Spot::centred(label, &lines, self.across.is_down);
-        self.write(&spot, "label in-story", Owner::Margin, from);
+        self.write(&spot, "label in-story", Owner::Margin, mesh.begins.min(from));
         let area = Area { half: (lanes.half.0, half.1), ..label }.padded(OVERHANG, OVERHANG);
         self.pieces.meshes.push(MeshBand {
             area,

@@ -16,7 +16,7 @@ use super::pass::Pass;
 use super::pieces::{Pieces, Way};
 use super::{Fit, Height, RowLayout, Rows, folding, is_restart, states};
 use crate::base::ink::Ink;
-use crate::base::view::{Space, TimeScale, View};
+use crate::base::view::{Flow, Space, TimeScale, View};
 use crate::content::cast::key_of;
 use crate::content::excerpt::{Excerpt, Span, Wanted};
 use crate::content::focus::Marks;
@@ -38,7 +38,9 @@ use crate::layout::{Layout, sane};
 const HEADS: f64 = 1.9;
 
 /// The length that a reader's picture has after its last row, in em. It holds the playhead's label.
-pub(super) const AFTER_LAST_ROW: f64 = 2.2;
+pub(super) fn after_last_row(flow: Flow) -> f64 {
+    if flow == Flow::TopToBottom { 2.2 } else { 6.0 }
+}
 
 /// All that a picture in rows is made from.
 pub(super) struct Source<'a> {
@@ -170,7 +172,7 @@ impl<'a> Plan<'a> {
         let fills = has_reader && self.rows.is_revealed
             || matches!(self.rows.height, Height::Exactly | Height::AtLeast);
         let after = if has_reader && self.rows.height == Height::Any && !trace.has_moves() {
-            AFTER_LAST_ROW
+            after_last_row(self.stage.view.flow)
         } else {
             0.0
         };

@@ -7,7 +7,7 @@ use lightcone_sim::trace::Trace;
 use lightcone_sim::{NodeId, Ns};
 
 use super::pieces::Stroke;
-use super::plan::AFTER_LAST_ROW;
+use super::plan::after_last_row;
 use super::{Fit, Rows};
 use crate::base::ink::Ink;
 use crate::layout::Layout;
@@ -84,7 +84,8 @@ impl Layout {
     pub fn present_end(&self, now: Key) -> f64 {
         let Some(rows) = &self.rows else { return self.x_of(now.instant()) };
         let floor = rows.pieces.floor_at(now);
-        let label = if self.ink.has(Ink::PLAYHEAD | Ink::TIMES) { AFTER_LAST_ROW } else { 0.0 };
+        let label =
+            if self.ink.has(Ink::PLAYHEAD | Ink::TIMES) { after_last_row(self.view.flow) } else { 0.0 };
         let sent = rows.pieces.strokes.iter().filter(|it| it.sent <= now);
         let end = sent.fold(floor + label, |end, it| end.max(it.line.to.1 + 0.2)).min(floor + MAX_IN_FLIGHT);
         end * self.view.text_px
