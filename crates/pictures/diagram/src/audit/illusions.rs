@@ -122,7 +122,7 @@ fn outlines(shape: &Shape) -> Vec<Area> {
     let Geometry::Path(path) = &shape.geometry else { return Vec::new() };
     let bounds = |outline: &str| {
         let numbers: Vec<f64> = outline.split(['L', 'Z', 'z', ' ']).filter_map(decimal::read).collect();
-        Area::enclosing(numbers.chunks_exact(2).map(|xy| Area::point((xy[0], xy[1]))))
+        Area::enclosing(numbers.as_chunks().0.iter().map(|&[x, y]| Area::point((x, y))))
     };
     path.split('M').skip(1).map(bounds).collect()
 }
