@@ -27,12 +27,12 @@ const README_MOVES = readFileSync(join(root, "README.md"), "utf8").match(FIRST_E
 const PICTURES = {
   "moves.png": {
     url: `#moves?text=${encodeURIComponent(README_MOVES)}`,
-    viewport: { width: 1280, height: 640 },
+    viewport: { width: 1280, height: 760 },
     steps: [firstScreen, see("is broken")],
   },
   "story.png": {
     url: `#${fromGuide("read-a-run", LIVE_RUN)}`,
-    viewport: { width: 1440, height: 810 },
+    viewport: { width: 1280, height: 1240 },
     steps: [firstScreen, see("ok for c2")],
   },
   "lab.png": { url: "labs/#raft/election/3", steps: [firstScreen, see("A majority answers")] },
