@@ -92,7 +92,11 @@ fn roles_and_states_stand_below_their_lanes() {
 #[test]
 fn a_long_log_shows_its_last_entries() {
     let writes: String = (1..=5).map(|value| format!("; write x={value} at A")).collect();
-    let told = words(&picture(&format!("raft; A times out{writes}"), Size::Slide));
+    let session = play(&format!("raft; A times out{writes}"));
+    let mut screen = screen(Size::Slide);
+    screen.picture.view.state = Some(["term", "voted", "log"].map(str::to_owned).to_vec());
+
+    let told = words(&screen.still(&*session, end(&*session)).shapes(&*session, end(&*session)).0);
     assert!(["voted", "log 3 x=3", "log 5 x=5"].iter().all(|it| told.contains(it)), "{told}");
 }
 

@@ -4,7 +4,7 @@ use lightcone_sim::ids::{EventId, MsgId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Rank;
 use lightcone_sim::scenario::moves::PlayedMove;
-use lightcone_sim::sorted::Set;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::story::{Episode, Story};
 use lightcone_sim::trace::{Cause, EventKind, Trace};
 use lightcone_sim::words::clock;
@@ -21,6 +21,9 @@ use crate::content::names::{name_of, name_of_cut};
 use crate::content::sides::story_nodes;
 use crate::content::stamps::stamp;
 use crate::content::state::decisions::{counts_of_viewer, decisions_at};
+
+/// The name of a timer also serves the timers of that name among so many later events.
+const SAME_TIMER_EVENTS: usize = 24;
 
 /// The most wordings that a sentence has before its last.
 const MAX_WORDINGS: usize = 12;
@@ -161,7 +164,13 @@ impl Excerpt {
             _ => None,
         });
         let outcomes: Set<EventId> = outcomes.collect();
-        for &id in chosen.events.values() {
+        let mut named_timers: Map<String, usize> = Map::new();
+        for (count, &id) in chosen.events.values().enumerate() {
+            let is_new = |words: &String| {
+                let is_near = named_timers.get(words).is_some_and(|last| count < last + SAME_TIMER_EVENTS);
+                named_timers.extend((!is_near).then(|| (words.clone(), count)));
+                !is_near
+            };
             let plain = |words| ("back-word", words);
             let is_timed = chosen.waits.iter().any(|wait| wait.end == id && wait.set.node == id.node);
             let turns_byzantine = trace.event(id).is_some_and(|it| it.kind == EventKind::Byzantine);
@@ -169,7 +178,7 @@ impl Excerpt {
             let cause = event_words::fault(session, id, true)
                 .or_else(|| turns_byzantine.then(|| ("fault-word", "starts to lie".to_owned())))
                 .or_else(|| event_words::change(session, id, true).map(plain))
-                .or_else(|| timer(session, id).filter(|_| !is_timed).map(plain));
+                .or_else(|| timer(session, id).filter(|_| !is_timed).filter(is_new).map(plain));
             let pinned = session.scenario().script.iter().filter_map(|entry| match &entry.action {
                 Action::Note { event, text } if *event == id => Some(("note-text", text.clone())),
                 _ => None,

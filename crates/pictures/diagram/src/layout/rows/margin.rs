@@ -94,6 +94,11 @@ impl Pass<'_> {
         free + LEADING / 2.0
     }
 
+    /// The middle of the line directly below the latest sentence.
+    pub(super) fn next_line(&self) -> f64 {
+        self.margin_floor - APART + LEADING / 2.0
+    }
+
     pub(super) fn write_title(&mut self, y: f64, title: &str, from: Key) {
         let fill = |paragraph: &mut Paragraph| paragraph.add("move-title", title, true);
         if self.across.is_down {

@@ -217,8 +217,10 @@ impl<'a> Pass<'a> {
     }
 
     fn write_waiting(&mut self) {
-        for (at, sentence) in std::mem::take(&mut self.waiting) {
-            self.write_sentence(self.margin_row(), sentence, at);
+        for (index, (at, sentence)) in std::mem::take(&mut self.waiting).into_iter().enumerate() {
+            // With gaps between the sentences, the lanes would look dashed.
+            let y = if index == 0 { self.margin_row() } else { self.next_line() };
+            self.write_sentence(y, sentence, at);
         }
     }
 

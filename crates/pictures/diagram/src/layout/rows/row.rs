@@ -14,8 +14,9 @@ use crate::base::text::{BOLD, width};
 use crate::content::cast::key_of;
 use crate::layout::geometry::{Area, Line};
 
-/// Half the size of a dot or a cross, and of a dot with a violation's ring.
+/// Half the size of a dot or a cross, of the sign of a timer or a crash, and of a dot with a violation's ring.
 pub(super) const DOT: f64 = 0.42;
+const SIGN: f64 = 0.58;
 const RING: f64 = 0.9;
 /// The distance between a cross or a pause sign and the lane that its message misses.
 const SHORT_OF_LANE: f64 = 1.4;
@@ -130,11 +131,15 @@ impl Pass<'_> {
         let is_own = |other: EventId| {
             other == id || other == EventId { index: id.index + 1, ..id } && is_restart(self.trace(), other)
         };
-        // The mark of a clock's change hangs below its place.
-        let is_clock = self.trace().event(id).is_some_and(|it| it.kind == EventKind::Clock);
         let has_ring = self.trace().violations().iter().any(|violation| is_own(violation.event))
             || self.excerpt.failure == Some(key_of(self.trace(), id));
-        if has_ring || is_clock { RING } else { DOT }
+        match self.trace().event(id).map(|it| it.kind) {
+            _ if has_ring => RING,
+            // The mark of a clock's change hangs below its place.
+            Some(EventKind::Clock) => RING,
+            Some(EventKind::Timer | EventKind::Crash | EventKind::Recover) => SIGN,
+            _ => DOT,
+        }
     }
 
     /// The line from a message's sender to its receiver's lane at `y`.

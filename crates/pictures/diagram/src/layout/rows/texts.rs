@@ -58,8 +58,11 @@ impl Pass<'_> {
             return Some(None);
         }
         let rivals: Vec<Stroke> = others.iter().copied().filter(|it| self.has_rival(it.id)).collect();
-        let choice = if rivals.is_empty() { &others } else { &rivals };
-        self.label_one_of(choice, &self.words_of(first.id, false), coming, extra, form)?;
+        let words = self.words_of(first.id, false);
+        // A label tells most on a message that has an effect.
+        let mut choice = if rivals.is_empty() { others } else { rivals };
+        sorted::sort_by_key(&mut choice, |it| !self.excerpt.message(it.id).arrives);
+        self.label_one_of(&choice, &words, coming, extra, form)?;
         Some(Some(round))
     }
 
