@@ -18,7 +18,17 @@ fn link(exercise: &str, name: &str, source: &str) -> String {
 
 /// The visible texts of a run's slide.
 fn slide(run: &str) -> Vec<String> {
-    let svg = lightcone(&["draw", run, "--size", "slide", "-o", "-"]).out;
+    texts(&lightcone(&["draw", run, "--size", "slide", "-o", "-"]).out)
+}
+
+/// The texts of a picture that may grow, and of a slide. Asserts that the slide's author is offered pages.
+fn too_long_for_a_slide(run: &str) -> [String; 2] {
+    let slide = lightcone(&["draw", run, "--size", "slide", "-o", "-"]);
+    assert_tells(&slide.err, &["no room for all of the evidence", "--pages"]);
+    [lightcone(&["draw", run, "-o", "-"]).out, slide.out].map(|svg| texts(&svg).join(" "))
+}
+
+fn texts(svg: &str) -> Vec<String> {
     let words = |element: &str| Some(element.split_once('>')?.1.split('<').next()?.to_owned());
     let untitled: String = svg.split("<title>").filter_map(|part| part.rsplit("</title>").next()).collect();
     untitled.split("<text").skip(1).filter_map(words).collect()
@@ -63,16 +73,18 @@ fn slow_an_unanswered_call_asks_why_not() {
 #[ignore = "slow"]
 fn slow_a_stale_read_keeps_the_put_and_both_reads() {
     let source = input_text("mistakes/abd-no-write-back.js");
-    let texts = slide(&link("abd", "stale", &source)).join(" ");
-    assert_tells(&texts, &["Store c1.1", "Query c2.1", "Query c3.1", "c3 read nothing in x"]);
+    let [whole, slide] = too_long_for_a_slide(&link("abd", "stale", &source));
+    assert_tells(&whole, &["Store c1.1", "Query c2.1", "Query c3.1"]);
+    assert_tells(&slide, &["Query c2.1", "Query c3.1", "c3 read nothing in x"]);
 }
 
 #[test]
 #[ignore = "slow"]
 fn slow_two_outcomes_keep_the_messages_that_abort() {
     let source = input_text("mistakes/2pc-askaborts.js");
-    let texts = slide(&link("2pc", "aborts", &source)).join(" ");
-    assert_tells(&texts, &["Ask t", "has two outcomes"]);
+    let [whole, texts] = too_long_for_a_slide(&link("2pc", "aborts", &source));
+    assert_tells(&whole, &["Ask t"]);
+    assert_tells(&texts, &["has two outcomes"]);
 
     let words: Vec<&str> = texts.split(' ').collect();
     assert!(words.windows(3).any(|it| matches!(it, ["Decision", _, "aborted"])), "{texts}");

@@ -174,11 +174,10 @@ fn slow_a_crowded_run_shows_the_node_that_the_title_tells_of() {
 
 #[test]
 #[ignore = "slow"]
-fn slow_a_story_that_gains_too_many_lanes_goes_on_with_fewer() {
+fn slow_a_story_that_gains_lanes_keeps_them_all() {
     let slides = legible_deck("gain", "", &["draw", "shards", "--until", "2s", "--ink", "lanes"]);
     assert!(
-        slides[0].shows("y2 and y3 promise")
-            && slides.iter().any(|slide| slide.foot.contains("Not shown: lane")),
+        slides[0].shows("y2 and y3 promise") && slides.iter().all(|slide| !slide.foot.contains("Not shown")),
         "{slides:?}"
     );
 }

@@ -10,6 +10,7 @@ use lightcone_sim::sorted::{self, Set};
 use lightcone_sim::story::Episode;
 use lightcone_sim::trace::Trace;
 
+use super::Height;
 use super::plan::Source;
 use crate::content::cast::{events_between, key_of};
 use crate::content::excerpt::{Span, borders, sections};
@@ -97,7 +98,14 @@ impl Folding {
         borders.retain(|&at| starts.contains(&at) || goes_on_after(at));
         let start = borders.last().copied().unwrap_or(whole.after);
         borders.extend(outcomes.last().into_iter().flat_map(|&last| steps_of(trace, last, start)));
-        let all: Vec<Span> = sections(whole, borders).collect();
+        // If a failure's evidence cannot all fit, as much of it stays as can.
+        let mut borders: Set<Key> = borders.into_iter().collect();
+        if rows.failure.is_some() && rows.height != Height::AtLeast {
+            let within: Set<Key> =
+                evidence.iter().copied().filter(|&at| whole.after < at && at < start).collect();
+            borders.extend(within.iter().copied().step_by(within.len().div_ceil(2 * MAX_STEPS).max(1)));
+        }
+        let all: Vec<Span> = sections(whole, borders.iter().copied().collect()).collect();
 
         let claim = |index: usize, span: Span| match index {
             _ if index + 1 == all.len() => Claim::Last,
