@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_diagram::Selected;
 use lightcone_diagram::{Scene, Target, shapes};
 use lightcone_pictures::moments;
 use lightcone_sim::ids::MsgId;
@@ -47,16 +46,15 @@ fn sweep_every_message_is_drawn_or_counted() {
             let Reader { layout, scene, .. } = Reader::new(None, &*session, now, DESK);
             let sent: usize =
                 trace.order()[..trace.count_until(now)].iter().map(|&id| trace.sends(id).len()).sum();
-            let drawn = arrows(&scene).iter().filter(|id| !id.is_copy()).count();
+            let arrows = arrows(&scene);
             // The messages that a wall stops together have one arrow.
-            let is_twin = |&(id, message): &(MsgId, &MessageRecord)| {
-                message.fate.kind == FateKind::Cut
-                    && !id.is_copy()
-                    && trace.sender(id).and_then(|it| trace.event(it)).is_some_and(|it| it.key <= now)
-                    && layout.draws(trace, Selected::Message(id))
-                    && !arrows(&scene).contains(&id)
+            let ways = Vec::from_iter(arrows.iter().filter_map(|&id| layout.message_at(&*session, id)));
+            let is_drawn = |&(id, message): &(MsgId, &MessageRecord)| {
+                let shares_arrow = || layout.message_at(&*session, id).is_some_and(|way| ways.contains(&way));
+                !id.is_copy()
+                    && (arrows.contains(&id) || message.fate.kind == FateKind::Cut && shares_arrow())
             };
-            let drawn = drawn + trace.messages().filter(is_twin).count();
+            let drawn = trace.messages().filter(is_drawn).count();
             assert_eq!(drawn + layout.folded_messages(trace, now), sent, "{name} at {now}");
         }
     }
