@@ -12,7 +12,7 @@ use crate::editor;
 use crate::failure::Failure;
 use crate::one::{self, OneScript};
 use crate::page;
-use crate::program::Program;
+use crate::program::{Program, compact};
 use crate::project::Project;
 use crate::sheets;
 
@@ -111,7 +111,7 @@ fn links(pattern: &str, program: &str, chunks: &str) -> String {
     links.replace(script, &format!("{script}data-chunks=\"{chunks}\" "))
 }
 
-/// Copies the file that a tag names, with a hash in its name, and returns that name.
+/// Copies the file that a tag names, with a hash in its name, and returns that name. A script loses its comments.
 fn copy_with_hashed_name(
     source: &Path,
     tag: &str,
@@ -119,7 +119,8 @@ fn copy_with_hashed_name(
     dist: &Path,
 ) -> Result<String, Failure> {
     let path = source.join(attribute(tag, attribute_name)?);
-    let bytes = fs::read(&path).map_err(file_failure("read", &path))?;
+    let content = text(&path)?;
+    let bytes = if attribute_name == "src" { compact(&content) } else { content }.into_bytes();
     let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
     let name = format!("{}-{}.{}", part(path.file_stem()), hash(&bytes), part(path.extension()));
     write_file(dist, &name, &bytes)?;
