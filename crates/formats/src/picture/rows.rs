@@ -81,7 +81,8 @@ impl Picture {
             Selected::Message(id) => session.trace().sender(id),
         }));
         view.state.get_or_insert_with(|| vec![AUTO_STATE.to_owned()]);
-        let (room, space) = (self.size.room(), self.space_of_rows(session, &view));
+        let room = self.size.room();
+        let space = self.space_of_rows(session, &view);
         let layout = Layout::rows(known.map(|it| &it.layout), session, story, rows, &view, space);
         let sheet = room.map(|(room, fills)| fit::sheet(&layout, (None, None), room, fills));
         PictureLayout {

@@ -14,7 +14,7 @@ const MARGIN_PX: f64 = 12.0;
 /// The room for the card.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RuleRoom {
-    /// Its height if it is below the picture, and otherwise its width.
+    /// The card's height if it is below the picture, and otherwise its width.
     pub px: f64,
     pub is_below: bool,
 }

@@ -86,8 +86,8 @@ pub(crate) fn use_board_plan(
     (*plan).clone()
 }
 
-/// The story that the reader has seen last, and what it was made from.
-struct Seen {
+/// The latest layout of the story, and the inputs that it was made from.
+struct CachedStory {
     document: u32,
     inputs: (Run, View, Space, Telling),
     plan: Plan,
@@ -101,7 +101,7 @@ pub(crate) fn use_story_plan(
     wanted: Option<(Telling, (View, Space))>,
     is_steady: bool,
 ) -> Option<Plan> {
-    let seen = use_mut_ref(|| None::<Seen>);
+    let seen = use_mut_ref(|| None::<CachedStory>);
     let mut seen = seen.borrow_mut();
     let (telling, (view, space)) = wanted?;
     let mut timeless = telling;
@@ -114,5 +114,5 @@ pub(crate) fn use_story_plan(
     }
     let known = known.filter(|_| !is_steady).map(|it| &*it.plan.0);
     let layout = Layout::story(known, &*doc.run.session(), &doc.run.story(), &telling, &inputs.1, space);
-    Some(seen.insert(Seen { document: doc.number, inputs, plan: Plan(Rc::new(layout)) }).plan.clone())
+    Some(seen.insert(CachedStory { document: doc.number, inputs, plan: Plan(Rc::new(layout)) }).plan.clone())
 }

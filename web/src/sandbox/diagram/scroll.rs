@@ -325,7 +325,8 @@ fn scroll_story(
     (before, plan): (Option<&Plan>, &Plan),
     playing: Playing,
 ) {
-    let (flow, x) = (plan.0.view().flow, plan.0.x_of(playing.now.instant()));
+    let flow = plan.0.view().flow;
+    let x = plan.0.x_of(playing.now.instant());
     let (whole, old) = (room(element, flow, plan.0.pinned()), offset(element, flow));
     let end = plan.0.present_end(playing.now);
     extend_scroll_range(

@@ -55,7 +55,8 @@ pub(crate) fn is_on_folded_count(event: &MouseEvent) -> bool {
 #[hook]
 pub(crate) fn use_inspection(props: &PaneProps, plan: Option<Plan>, is_clicked: bool) {
     let store = use_actions().view_state;
-    let (run, now) = (props.doc.run.clone(), props.doc.now);
+    let run = props.doc.run.clone();
+    let now = props.doc.now;
     // Count a clicked or latest event as visible even if the story draws no mark for it, because a band or a bar may
     // represent it.
     let is_in_sight = is_clicked || props.pick == props.doc.last_event().map(Pick::Event);

@@ -43,7 +43,7 @@ impl Span {
     }
 }
 
-/// What an excerpt is asked to have, besides the outcomes and their messages.
+/// The options that choose an excerpt's marks, besides the outcomes and their messages.
 #[derive(Clone, Copy)]
 pub(crate) struct Wanted<'a> {
     pub view: &'a View,
@@ -107,14 +107,14 @@ pub(crate) struct Sentence {
     pub from: Option<Key>,
     /// The time of its outcome, if the picture argues with times.
     pub time: String,
-    pub outcome: Option<Told>,
+    pub outcome: Option<EpisodeHeading>,
     /// The wordings that are true before `from`, in order. An episode's heading grows with its outcomes.
     pub earlier: Vec<Sentence>,
 }
 
-/// The episode that a sentence tells.
+/// The heading of the episode that a sentence tells.
 #[derive(Clone, Debug)]
-pub(crate) struct Told {
+pub(crate) struct EpisodeHeading {
     /// The moment of its first outcome.
     pub episode: Key,
     pub event: EventId,

@@ -11,7 +11,7 @@ use lightcone_sim::words::clock;
 use lightcone_sim::{Action, NodeId, Session};
 
 use super::marks::{Chosen, sections};
-use super::{Excerpt, Item, Note, Sentence, Span, Told, Wanted};
+use super::{EpisodeHeading, Excerpt, Item, Note, Sentence, Span, Wanted};
 use crate::base::ink::Ink;
 use crate::base::view::{Stamps, View};
 use crate::content::borders::timeouts;
@@ -270,7 +270,7 @@ fn wording(session: &dyn Session, episode: Episode<'_>) -> Sentence {
         None => (title, heading.detail),
     };
     let from = Some(episode.moment(session).min(episode.end()));
-    let outcome = Some(Told { episode: episode.first(), event: episode.event(), heading: whole });
+    let outcome = Some(EpisodeHeading { episode: episode.first(), event: episode.event(), heading: whole });
     Sentence { title, detail, is_violation, tally, from, outcome, ..Sentence::default() }
 }
 

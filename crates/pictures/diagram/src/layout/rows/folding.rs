@@ -26,13 +26,13 @@ const MAX_CHAIN: usize = 8;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Claim {
     None,
-    /// It comes just before the news.
+    /// The section comes just before the news.
     Context,
-    /// It has sent a message that arrives in the news, or that leads to the evidence. Or a call has stalled in it
-    /// that still waits.
+    /// The section sends a message that arrives in the news, or that leads to the evidence. Or it has the stall of a
+    /// call that still waits at a demo's question.
     Cause,
     News,
-    /// It has one of the events that the picture must show.
+    /// The section has one of the events that the picture must show.
     Evidence,
     /// The last section always stays.
     Last,

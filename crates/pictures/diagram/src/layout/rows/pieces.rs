@@ -52,7 +52,7 @@ pub(crate) struct PlacedOutcome {
     pub episode: Key,
     pub event: EventId,
     pub words: String,
-    /// Its left, top, width and height on the page.
+    /// The sentence's left, top, width and height on the page.
     pub area: [f64; 4],
     pub shown: Range<Key>,
 }

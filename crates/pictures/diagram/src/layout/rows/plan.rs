@@ -42,12 +42,12 @@ pub(super) fn after_last_row(flow: Flow) -> f64 {
     if flow == Flow::TopToBottom { 2.2 } else { 6.0 }
 }
 
-/// All that a picture in rows is made from.
+/// The inputs of a layout in rows.
 pub(super) struct Source<'a> {
     pub session: &'a dyn Session,
     pub story: &'a Story,
     pub rows: Rows,
-    /// Its unfolded events include the evidence of the latest violation.
+    /// The view's unfolded events include the evidence of the latest violation.
     pub view: View,
     pub space: Space,
     /// The marks of the view's focus.
@@ -90,7 +90,8 @@ impl<'a> Plan<'a> {
     /// `known` is the stage of another plan for the same run, with its feet.
     pub fn new(source: &'a Source<'a>, spans: &[Span], known: Option<(&Layout, &Feet)>) -> Plan<'a> {
         let Source { session, story, space, subjects, .. } = *source;
-        let (trace, mut view) = (session.trace(), source.view.clone());
+        let trace = session.trace();
+        let mut view = source.view.clone();
         let (rows, em) = (Rows { after: spans[0].after, ..source.rows }, view.text_px);
         let survey = rows.shows_states.then(|| {
             let known = known.map(|(it, _)| it).filter(|it| it.view.state == view.state);
@@ -171,7 +172,8 @@ impl<'a> Plan<'a> {
         let has_reader = self.rows.ink.has(Ink::PLAYHEAD);
         let fills = has_reader && self.rows.is_revealed
             || matches!(self.rows.height, Height::Exactly | Height::AtLeast);
-        let after = if has_reader && self.rows.height == Height::Any && !trace.has_moves() {
+        let has_time_label = self.rows.ink.has(Ink::PLAYHEAD | Ink::TIMES);
+        let after = if has_time_label && self.rows.height == Height::Any {
             after_last_row(self.stage.view.flow)
         } else {
             0.0

@@ -24,7 +24,7 @@ pub struct Outcome<'a> {
     /// The event that it is about.
     pub event: EventId,
     pub words: &'a str,
-    /// Its left, top, width and height in the body, in px.
+    /// The sentence's left, top, width and height in the body, in px.
     pub area: [f64; 4],
 }
 

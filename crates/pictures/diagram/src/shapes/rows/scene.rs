@@ -78,7 +78,8 @@ impl Painter<'_> {
 
     fn messages(&mut self, rows: &RowPainter<'_>) {
         let Painter { layout, moment, .. } = *self;
-        let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
+        let Layout { lanes, event_layout, .. } = layout;
+        let unit = layout.view.text_px / 12.0;
         let chunks = layout.chunks_in((0.0, layout.present_end(moment.now)));
         self.now(LayerKind::Current.name(), &|pen| {
             rows.latest_event(pen);
