@@ -114,7 +114,7 @@ impl Step<'_, '_> {
         let Some((&who, best)) = held.iter().max_by_key(|(_, held)| rank(held)) else { return };
         let log = best.log.clone();
         let commit = held.values().map(|held| held.commit).max().unwrap_or_default();
-        self.ctx.report(Fact::Begins { view, logs, who, best });
+        self.ctx.report(Fact::Begins { vr: self.vr, view, logs, who, best });
 
         self.replica.log = log.clone();
         self.enter(view);

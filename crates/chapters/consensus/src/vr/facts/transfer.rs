@@ -49,7 +49,12 @@ impl Fact<Vr> for TransferFact<'_> {
         let me = to.me();
         match self {
             Self::KeepsLog { view, commit } => {
-                has_missed(to, view, commit);
+                to.line("missed").decision(|| {
+                    format!(
+                        "{me} has missed the beginning of view {view}. It asks for the log after its \
+                         commit-number, {commit} (VR Revisited, §5.2)."
+                    )
+                });
                 to.outcome(Rank::Turn, ("missed", view), || {
                     Phrase::new(me, "has", format!("missed view {view}"))
                         .because("it keeps its log, and asks")
@@ -57,8 +62,21 @@ impl Fact<Vr> for TransferFact<'_> {
                 });
             }
             Self::CutsLog { view, commit, old } => {
-                has_missed(to, view, commit);
-                to.line("truncate").decision(|| format!("{me} cuts its log there before the rest has come."));
+                to.line("missed").decision(|| {
+                    let missed = format!("{me} has missed the beginning of view {view}");
+                    match dropped(old, commit, &[]) {
+                        Some(dropped) => {
+                            format!("{missed}, and discards {dropped} before it has that view's log.")
+                        }
+                        None => format!("{missed}, and enters the view without its log."),
+                    }
+                });
+                to.line("truncate").decision(|| {
+                    format!(
+                        "{me} cuts its log back to its commit-number, {commit}, and asks for the rest \
+                         (VR Revisited, §5.2)."
+                    )
+                });
                 to.after_effects(1).outcome(Rank::Turn, ("missed", view), || {
                     match dropped(old, commit, &[]) {
                         Some(dropped) => Phrase::new(me, "discards", dropped).because("it seems uncommitted"),
@@ -108,14 +126,4 @@ impl Fact<Vr> for TransferFact<'_> {
             }
         }
     }
-}
-
-fn has_missed(to: &mut Teller<'_, Vr>, view: u64, commit: Index) {
-    let me = to.me();
-    to.line("missed").decision(|| {
-        format!(
-            "{me} has missed the beginning of view {view}. It asks for the log after its \
-             commit-number, {commit} (VR Revisited, §5.2)."
-        )
-    });
 }

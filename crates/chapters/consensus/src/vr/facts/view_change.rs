@@ -8,7 +8,7 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::{dropped, enters, quorum};
 use crate::vr::describe::operations;
-use crate::vr::{Held, Replica, Status, Vr};
+use crate::vr::{Held, Replica, Status, Variant, Vr};
 
 pub(in crate::vr) enum ViewChangeFact<'a> {
     TimesOut { vr: &'a Vr, replica: &'a Replica, view: u64 },
@@ -21,7 +21,7 @@ pub(in crate::vr) enum ViewChangeFact<'a> {
     HasSentLog { others: usize },
     SendsLog { view: u64, others: usize, primary: NodeId },
     LacksLogs { view: u64, held: &'a Map<NodeId, Held> },
-    Begins { view: u64, logs: usize, who: NodeId, best: &'a Held },
+    Begins { vr: &'a Vr, view: u64, logs: usize, who: NodeId, best: &'a Held },
     IgnoresStart { view: u64, mine: u64 },
     Enters { from: NodeId, view: u64, old: &'a Log, log: &'a Log, commit: Index },
 }
@@ -124,13 +124,14 @@ impl Fact<Vr> for ViewChangeFact<'_> {
                     waits(view).because(format!("it has {logs} of {} logs", f + 1)).singular()
                 });
             }
-            Self::Begins { view, logs, who, best } => {
+            Self::Begins { vr, view, logs, who, best } => {
                 let Held { log, last_normal, .. } = best;
                 to.condition("enough-logs", true, || format!("{logs} ≥ {}", f + 1));
                 to.line("pick").decision(|| {
                     let length = operations(log.last_index());
+                    let choice = if vr.is(Variant::LongestLog) { "longest" } else { "most recent" };
                     format!(
-                        "{me} has {logs} logs, and begins view {view} with the most recent: {who}'s, {length} as of \
+                        "{me} has {logs} logs, and begins view {view} with the {choice}: {who}'s, {length} as of \
                          view {last_normal}."
                     )
                 });
