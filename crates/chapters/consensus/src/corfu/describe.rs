@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_building_blocks::replicated::{Command, Index, command_text};
-use lightcone_building_blocks::words::{JoinOr, TextOr, doing};
+use lightcone_building_blocks::words::{JoinOr, TextOr, servers};
 use lightcone_sim::protocol::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 
@@ -71,9 +71,9 @@ fn client_view(client: &Client, stable: &Stable) -> View {
         .field("store", values)
 }
 
-/// `A counts, B and C store`.
+/// `sequencer A, storage B and C`.
 pub(super) fn roles(projection: &Projection) -> String {
-    format!("{} counts, {}", projection.sequencer, doing(&projection.storage, "store"))
+    format!("sequencer {}, storage {}", projection.sequencer, servers(&projection.storage))
 }
 
 fn projection(projection: &Projection) -> String {
@@ -155,6 +155,11 @@ pub(super) fn message(msg: &Msg) -> MsgView {
                 (listed.clone(), format!("From position {position} on: {listed}."))
             };
             ("Entries", label, sentence, Some(*epoch))
+        }
+        // Saved moves name every refusal by the label's first word, so it must stay `sealed`.
+        Msg::Refused { epoch, sealed } if epoch >= sealed => {
+            let sentence = format!("I have no counter for epoch {epoch}, so I hand out no position.");
+            ("Refused", "sealed or no counter".to_owned(), sentence, Some(*sealed))
         }
         Msg::Refused { epoch, sealed } => {
             let sentence = format!("I take nothing of epoch {epoch}. I was sealed with epoch {sealed}.");

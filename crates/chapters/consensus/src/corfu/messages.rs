@@ -20,7 +20,7 @@ pub struct Projection {
 
 impl fmt::Display for Projection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} counts, {} store", self.sequencer, self.storage.iter().join(" → "))
+        write!(f, "sequencer {}, storage {}", self.sequencer, self.storage.iter().join(" → "))
     }
 }
 
