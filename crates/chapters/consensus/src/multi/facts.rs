@@ -115,8 +115,8 @@ fn leads(
             Some(_) if ignores_reports => {
                 format!("{leads}, and ignores the accepted commands that were reported.")
             }
-            Some(&last) if last == open => format!("{leads}, and first finishes slot {open}."),
-            Some(last) => format!("{leads}, and first finishes slots {open} to {last}."),
+            Some(&last) if last == open => format!("{leads}. Slot {open} has an accepted command, so {me} proposes it again."),
+            Some(last) => format!("{leads}. In slots {open} to {last}, it proposes the accepted commands again, and no-ops in any gaps."),
         }
     });
 

@@ -64,13 +64,13 @@ impl Coordinator {
 
                 if call.missing.is_empty() {
                     ctx.cancel(Timer::Deadline(*id));
-                    self.answer(index, *id, ctx);
+                    self.answer(index, *id, Some(from), ctx);
                 } else {
                     ctx.note(|| format!("{me} still waits for {}.", servers(&call.missing)));
                     call.tell_wait(index, *id, ctx);
                 }
             }
-            Event::Timer(Timer::Deadline(id)) => self.answer(index, id, ctx),
+            Event::Timer(Timer::Deadline(id)) => self.answer(index, id, None, ctx),
             Event::Message { .. } => {
                 ctx.note(|| format!("{me} ignores the duplicate: the call is under way."))
             }
@@ -113,7 +113,8 @@ impl Coordinator {
         ctx.set_timer_after(Timer::Deadline(id), index.params.deadline);
     }
 
-    fn answer(&mut self, index: &Index, id: OpId, ctx: &mut Ctx<'_, Index>) {
+    /// `last` is the copy whose reply completes the call, or `None` at the deadline.
+    fn answer(&mut self, index: &Index, id: OpId, last: Option<NodeId>, ctx: &mut Ctx<'_, Index>) {
         let Some(PendingQuery { op, missing, hits }) = self.calls.remove(&id) else { return };
         let merged = index.ranked(hits.values().flatten().copied());
         let me = ctx.me();
@@ -136,9 +137,10 @@ impl Coordinator {
                 });
                 let rank = if missing.is_empty() { Rank::Step } else { Rank::Turn };
                 ctx.headline(rank, ("answer", id), || {
-                    let detail = match skipped {
+                    let detail = match (skipped, last) {
                         _ if !missing.is_empty() => format!("from only {}", shards()),
-                        0 => format!("it has merged {}", all()),
+                        (0, Some(copy)) if index.shards == 1 => format!("from copy {copy}"),
+                        (0, _) => format!("it has merged {}", all()),
                         _ => format!("it skips {} of {}", skipped.min(merged.len()), all()),
                     };
                     format!("{me} returns {}: {detail}", listed(&page))

@@ -198,11 +198,17 @@ fn commits(to: &mut Teller<'_>, raft: &Raft, server: &Server, n: Index) {
 
         to.settling(&entry.command).outcome(Rank::Step, ("entry", entry.term, index), || {
             let command = named::command(&entry.command);
-            let share = copies(raft, raft.config(log), me, has_copy(me, server, index));
+            let config = raft.config(log);
+            let share = copies(raft, config, me, has_copy(me, server, index));
+            let is_alone = !config.is_joint() && config.voters.iter().eq([&me]);
 
             // In a broken variant, the leader's count and its conclusion may both be wrong.
             let phrase = if raft.is(Variant::Correct) {
-                Phrase::new(command, "is", "committed").because(format!("{me} counts {share}"))
+                let reason =
+                    if is_alone { format!("{me} is the only voter") } else { format!("{me} counts {share}") };
+                Phrase::new(command, "is", "committed").because(reason)
+            } else if is_alone {
+                Phrase::new(me, "commits", command).because("it counts itself as the only voter")
             } else {
                 Phrase::new(me, "commits", command).because(format!("it counts {share} copies"))
             };
