@@ -1,5 +1,6 @@
 //! Atomic reads, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_building_blocks::declare::numbered;
 use lightcone_building_blocks::digest::digest;
 use lightcone_building_blocks::txn::items::Key;
@@ -28,8 +29,9 @@ impl Explored for Ramp {
         let Some(State::Client(client)) = &local.state else { return Vec::new() };
         let mut all = Vec::new();
         if let Some((stamp, writes)) = &client.written {
-            for (key, value) in writes {
-                all.push(wrote(*stamp, key, true, format!("{me} writes {key}={value} in a transaction")));
+            let items = writes.iter().map(|(key, value)| format!("{key}={value}")).join(" and ");
+            for (key, _) in writes {
+                all.push(wrote(*stamp, key, true, format!("{me} writes {items} in one transaction")));
             }
         }
         for (one, version) in &client.result {
@@ -37,7 +39,7 @@ impl Explored for Ramp {
             for (key, other) in client.result.iter().filter(|(key, _)| *key != one) {
                 if other.as_ref().is_none_or(|other| other.stamp < version.stamp) {
                     let text =
-                        format!("{me} reads {one}={} of the same one, but an older {key}", version.value);
+                        format!("{me} reads {one}={} but misses the {key} written with it", version.value);
                     all.push(wrote(version.stamp, key, false, text));
                 }
             }

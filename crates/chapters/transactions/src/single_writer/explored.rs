@@ -40,12 +40,23 @@ impl Explored for SingleWriter {
         };
         let t = *t;
         let id = *id;
-        let values =
-            if (1..=NAMED_ITEMS).contains(&all.len()) { format!(" ({})", items(all)) } else { String::new() };
-        let text = format!("{}'s call makes version t={t}{values} at {me}", id.client);
-        let milestone = |property, about, is| Milestone { property, about, is, text: text.clone() };
+        let client = id.client;
+        let (held, made) = if (1..=NAMED_ITEMS).contains(&all.len()) {
+            let values = items(all);
+            (
+                format!("{me} has {values} as version t={t} ({client}'s call)"),
+                format!("{client}'s call makes version t={t} ({values}) at {me}"),
+            )
+        } else {
+            (
+                format!("{me} has version t={t} from {client}'s call"),
+                format!("{client}'s call makes version t={t} at {me}"),
+            )
+        };
+
+        let milestone = |property, about, is, text| Milestone { property, about, is, text };
         let (t, id) = (u64::from(t), digest(id));
-        vec![milestone(ONE_HISTORY, t, id), milestone(RUN_ONCE, id, t)]
+        vec![milestone(ONE_HISTORY, t, id, held), milestone(RUN_ONCE, id, t, made)]
     }
 
     fn between(
