@@ -148,6 +148,6 @@ fn apart(session: &dyn Session, now: Key) -> Option<Violation> {
     Some(Damage::Apart.at(
         session,
         event,
-        format!("{one} and {other} stay apart: only {one} has the {field} “{value}”."),
+        format!("{one} and {other} stay apart: {one} has the {field} “{value}”, but {other} does not."),
     ))
 }
