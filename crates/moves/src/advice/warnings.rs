@@ -80,8 +80,11 @@ fn of_deed(player: &Player<'_>, made: &Made) -> Option<String> {
 
     match made.own.deed {
         Deed::Call { ref op, .. } if !language.takes_any_text() && is_open_ended(language, op) => {
-            let (_, value) = op.split_once(' ').filter(|(_, value)| value.contains(' '))?;
-            let has_longer_example = language.entry.info.ops.iter().any(|it| it.matches(' ').count() > 1);
+            let (verb, value) = op.split_once(' ').filter(|(_, value)| value.contains(' '))?;
+            let info = &language.entry.info;
+            let patterns = info.spoken.iter().map(|(written, _)| written);
+            let of_verb = patterns.filter(|it| it.split(' ').next() == Some(verb));
+            let has_longer_example = info.ops.iter().chain(of_verb).any(|it| it.matches(' ').count() > 1);
             (!has_longer_example).then(|| format!("the call's value is all of {}", quoted(value)))
         }
         Deed::Fault(Action::Partition { .. } | Action::Cut { .. }) => {
