@@ -31,6 +31,13 @@ pub(super) fn head(text: &str) -> &str {
     &text[..end.unwrap_or(0)]
 }
 
+fn begins_with_given_state(head: &str) -> bool {
+    let before = head.split_once('{').and_then(|(before, _)| before.trim_end().strip_suffix('='));
+    before
+        .and_then(|before| before.trim_end().strip_suffix("start"))
+        .is_some_and(|before| before.trim_end().ends_with(','))
+}
+
 impl Kind {
     /// Detects the format. `None` if the text is not a recognised trace.
     pub fn of(text: &str) -> Option<Kind> {
@@ -66,6 +73,8 @@ impl Kind {
             () if has_spans(head) => Some(Kind::Otlp),
             // A scenario's latency settings look like vector clocks.
             () if foreign::is_scenario(head) => None,
+            // So does a given state in a text of moves: `start = {"C": {"epoch": 0}}`.
+            () if begins_with_given_state(head) => None,
             () if has_clock() => Some(Kind::ShiViz),
             // TLC may print a long preamble, so search the whole text.
             () if tlc::has_state(text) => Some(Kind::Tlc),
