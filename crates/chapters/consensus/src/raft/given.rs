@@ -147,7 +147,7 @@ fn read_log(text: &str) -> Result<Log, String> {
 }
 
 /// Reads an operation as [`Op::short`] writes it.
-fn read_op(text: &str) -> Option<Op> {
+pub(crate) fn read_op(text: &str) -> Option<Op> {
     let assignment = ["=", "←", "<-"].iter().find_map(|sign| text.split_once(sign));
     let words = if let Some((key, value)) = assignment {
         let key = key.trim_end_matches(':');

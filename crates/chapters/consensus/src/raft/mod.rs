@@ -95,6 +95,7 @@ use lightcone_sim::{Ctx, Event, NodeId, Nodes, Protocol, Scenario};
 
 use server::Step;
 
+pub(crate) use given::read_op;
 pub use messages::{
     Answer, AppendEntries, AppendEntriesReply, Appended, Heartbeat, Msg, Reply, RequestVote,
     RequestVoteReply, Timer,

@@ -137,6 +137,14 @@ fn reply(answer: &Answer) -> MessageText {
     ("Reply", label, sentence, None)
 }
 
+fn size(length: Index) -> String {
+    match length.0 {
+        0 => "empty".to_owned(),
+        1 => "1 entry".to_owned(),
+        count => format!("{count} entries"),
+    }
+}
+
 fn between_servers(msg: &Msg) -> MessageText {
     match msg {
         Msg::Lead => {
@@ -155,17 +163,20 @@ fn between_servers(msg: &Msg) -> MessageText {
             let sentence = format!(
                 "I promise epoch {epoch}. My history has length {length}, accepted in epoch {accepted}."
             );
-            let meaning = if length.0 == 0 { "empty history" } else { "history length" };
-            ("AckEpoch", format!("{length} of epoch {accepted} ({meaning})"), sentence, Some(*epoch))
+            let label = match accepted {
+                0 => format!("my history: {}", size(length)),
+                _ => format!("my history: {}, epoch {accepted}", size(length)),
+            };
+            ("AckEpoch", label, sentence, Some(*epoch))
         }
         Msg::NewLeader { epoch, history } => {
             let length = history.last_index();
             let sentence = format!("Epoch {epoch} begins with this history, of length {length}.");
-            ("NewLeader", format!("history {length}"), sentence, Some(*epoch))
+            ("NewLeader", format!("history ({})", size(length)), sentence, Some(*epoch))
         }
         Msg::AckLeader { epoch, upto } => {
             let sentence = format!("I have accepted the history of epoch {epoch}, of length {upto}.");
-            ("AckLeader", format!("ok {upto}"), sentence, Some(*epoch))
+            ("AckLeader", format!("ok to epoch {epoch}"), sentence, Some(*epoch))
         }
         Msg::Propose { epoch, index, entry } => {
             let text = command_text(&entry.command);

@@ -39,10 +39,12 @@
 //!   see the variant `sync-unconfirmed`. If many syncs are pending, further ones share a no-op.
 //!
 //! Files: `leader.rs` has the leader's side of the phases, `server.rs` the follower's side, and `client.rs` the client.
+//! `given.rs` starts a run with a leader in place.
 
 mod client;
 mod describe;
 mod explored;
+mod given;
 mod headlines;
 mod leader;
 mod messages;
@@ -55,12 +57,15 @@ use lightcone_building_blocks::one_log::{self, LogState, OneLog};
 use lightcone_building_blocks::replicated::Ret;
 use lightcone_building_blocks::{hunted, params, variants};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::protocol::given::Given;
 use lightcone_sim::protocol::pictures::Picture;
 use lightcone_sim::protocol::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{
     Awaited, Info, LogView, Measures, MsgView, Parts, Pictures, Status, View, Words, call,
 };
 use lightcone_sim::{Ctx, Event, NodeId, Nodes, Ns, Protocol, Scenario};
+
+use given::GivenState;
 
 pub use client::Client;
 pub use leader::{LeaderState, Phase};
@@ -109,6 +114,7 @@ variants! {
 pub struct Zab {
     params: Params,
     servers: usize,
+    given: Option<GivenState>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -214,9 +220,18 @@ impl Protocol for Zab {
     const PARTS: Parts<Self> = Parts::NONE.with_words().with_pictures().with_measures();
 
     fn new(params: Params, nodes: Nodes) -> Result<Zab, String> {
-        let zab = Zab { params, servers: usize::from(nodes.servers) };
+        let zab = Zab { params, servers: usize::from(nodes.servers), given: None };
         zab.check()?;
         Ok(zab)
+    }
+
+    fn start_from(&mut self, given: &Given, nodes: Nodes) -> Result<(), String> {
+        self.given = Some(GivenState::read(given, nodes)?);
+        Ok(())
+    }
+
+    fn disk(&self, node: NodeId) -> Stable {
+        self.given.as_ref().and_then(|given| given.disk(node)).unwrap_or_default()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Zab>) -> State {
@@ -224,7 +239,11 @@ impl Protocol for Zab {
             return State::Client(Client::new(ctx.me(), self.servers));
         }
         let mut server = Server::default();
-        server::Step { zab: self, server: &mut server, ctx }.look();
+        let mut step = server::Step { zab: self, server: &mut server, ctx };
+        match &self.given {
+            Some(given) if step.ctx.is_first_step() => step.start_as(given),
+            _ => step.look(),
+        }
         State::Server(server)
     }
 
@@ -259,6 +278,7 @@ impl Protocol for Zab {
             .option(&["sync_reads=true"])
             .option(&["client_timeout=150ms"])
             .workload(hunted::STORE)
+            .earlier_calls(self.given.as_ref().map(GivenState::earlier_calls).unwrap_or_default())
     }
 }
 

@@ -1,4 +1,5 @@
 mod flaws;
+mod given;
 
 use lightcone_consensus::zab::Zab;
 use lightcone_sim::scenario::Latency;
