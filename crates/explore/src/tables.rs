@@ -52,13 +52,15 @@ pub(crate) struct Transition {
     pub crash_after: Option<u16>,
     /// Whether a delta can represent the step: it has no crash, and only adds distinct messages to the network.
     pub is_plain: bool,
+    /// Whether the step neither sends nor replies.
+    pub is_silent: bool,
     /// Whether this is the step's last outcome. A step's outcomes are numbered consecutively.
     pub is_last: bool,
 }
 
 impl Transition {
     pub fn new(local: u32, replies: u16, crash_after: Option<u16>) -> Transition {
-        Transition { local, replies, crash_after, is_plain: false, is_last: false }
+        Transition { local, replies, crash_after, is_plain: false, is_silent: false, is_last: false }
     }
 }
 
@@ -243,7 +245,8 @@ impl Tables {
             to < self.nodes.len() && !self.sees_at_once(to) && !sends[..index].contains(message)
         };
         let is_plain = outcome.crash_after.is_none() && sends.iter().enumerate().all(sets_out);
-        self.outcomes.push(Transition { is_plain, ..outcome });
+        let is_silent = sends.is_empty() && outcome.replies == 0;
+        self.outcomes.push(Transition { is_plain, is_silent, ..outcome });
         self.sends.push(sends);
         self.picks.push(picks.iter().map(|&pick| pick as u32));
         self.returned.push(returned);

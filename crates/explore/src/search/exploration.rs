@@ -175,17 +175,16 @@ impl Exploration {
         let (mut moves, mut broken) = (enough.is_some(), None);
         match enough {
             Some(choices) => {
+                self.generated += choices.len() as u64;
                 for choice in choices {
                     self.visit(space, choice, parent, depth, &mut broken);
                 }
             }
             None => {
-                self.visited.expect((0..self.batch.len()).filter_map(|choice| self.batch.print(choice)));
-                for choice in 0..self.batch.len() {
-                    if self.batch.is_idle(choice) {
-                        self.generated += 1;
-                        continue;
-                    }
+                self.visited.expect(self.batch.prints());
+                self.generated += self.batch.len() as u64;
+                for index in 0..self.batch.active().len() {
+                    let choice = self.batch.active()[index] as usize;
                     moves = moves || space.moves(&self.batch, choice, &mut self.room);
                     self.visit(space, choice, parent, depth, &mut broken);
                 }
@@ -231,6 +230,7 @@ impl Exploration {
     }
 
     /// Visits one successor. Stores the first violation in `broken`, with the choice that leads to it.
+    #[inline(always)]
     fn visit(
         &mut self,
         space: &mut StateSpace,
@@ -240,7 +240,6 @@ impl Exploration {
         broken: &mut Option<(usize, Broken)>,
     ) {
         let Exploration { visited, batch, room, .. } = self;
-        self.generated += 1;
         if !space.stays_within(batch, choice) {
             return;
         }

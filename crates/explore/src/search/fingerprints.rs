@@ -1,39 +1,82 @@
 //! An ordered hash set of fingerprints, in which most lookups take one memory access.
 
-/// Fingerprints in ascending order. Each has a home slot proportional to its value, and is stored there or as soon
+/// The number of tables. Each grows on its own, so that growing takes only a moment, and can reuse memory that the search
+/// has freed.
+const TABLES: usize = 64;
+
+/// The initial number of home slots of the smallest table.
+const INITIAL_HOME_SLOTS: usize = 64;
+
+/// The number of overflow slots after the last home slot.
+const OVERFLOW_SLOTS: usize = 16;
+
+/// A fingerprint's lowest bits choose its table.
+#[derive(Debug)]
+pub(super) struct FingerprintSet {
+    tables: [Table; TABLES],
+    has_zero: bool,
+}
+
+impl Default for FingerprintSet {
+    fn default() -> FingerprintSet {
+        // Tables of different sizes grow at different times, so the memory of all grows evenly.
+        let table = |index: usize| Table::new(INITIAL_HOME_SLOTS + index * INITIAL_HOME_SLOTS / 2 / TABLES);
+        FingerprintSet { tables: std::array::from_fn(table), has_zero: false }
+    }
+}
+
+impl FingerprintSet {
+    /// Reads a fingerprint's home slot, for prefetching.
+    pub fn nearby(&self, print: u64) -> u64 {
+        let table = &self.tables[print as usize % TABLES];
+        table.slots[table.home(print)]
+    }
+
+    pub fn has(&self, print: u64) -> bool {
+        let table = &self.tables[print as usize % TABLES];
+        if print == 0 { self.has_zero } else { table.slots.get(table.index_of(print)) == Some(&print) }
+    }
+
+    /// Returns whether the fingerprint is new.
+    #[inline]
+    pub fn insert(&mut self, print: u64) -> bool {
+        if print == 0 {
+            return !std::mem::replace(&mut self.has_zero, true);
+        }
+
+        let table = &mut self.tables[print as usize % TABLES];
+        let index = table.index_of(print);
+        let is_new = table.slots.get(index) != Some(&print);
+        if is_new {
+            table.add(index, print);
+        }
+        is_new
+    }
+
+    pub fn bytes(&self) -> u64 {
+        self.tables.iter().map(|table| (table.slots.capacity() * 8) as u64).sum()
+    }
+}
+
+/// Fingerprints other than 0, in ascending order. Each has a home slot proportional to its value, and is stored there or as soon
 /// after as possible.
 ///
 /// A lookup can therefore stop at the first greater fingerprint, and the table can grow in place. (Linear probing sort:
 /// Gonnet and Munro, *The Analysis of Linear Probing Sort by the Use of a New Mathematical Transform*, 1984.)
 #[derive(Debug)]
-pub(super) struct FingerprintSet {
+struct Table {
     /// 0 marks an empty slot.
     slots: Vec<u64>,
     /// The number of home slots, which excludes the overflow area.
     places: usize,
-    /// The number of non-zero fingerprints.
     count: usize,
-    has_zero: bool,
 }
 
-/// The initial number of home slots.
-const INITIAL_HOME_SLOTS: usize = 64;
-
-/// The number of overflow slots after the last home slot.
-const OVERFLOW_SLOTS: usize = 64;
-
-impl Default for FingerprintSet {
-    fn default() -> FingerprintSet {
-        FingerprintSet {
-            slots: vec![0; INITIAL_HOME_SLOTS + OVERFLOW_SLOTS],
-            places: INITIAL_HOME_SLOTS,
-            count: 0,
-            has_zero: false,
-        }
+impl Table {
+    fn new(places: usize) -> Table {
+        Table { slots: vec![0; places + OVERFLOW_SLOTS], places, count: 0 }
     }
-}
 
-impl FingerprintSet {
     /// Returns a fingerprint's home slot. Uses only the top 32 bits, which are fast to multiply in WebAssembly.
     fn home(&self, print: u64) -> usize {
         (((print >> 32) * self.places.min(u32::MAX as usize) as u64) >> 32) as usize
@@ -48,31 +91,13 @@ impl FingerprintSet {
         index
     }
 
-    /// Reads a fingerprint's home slot, for prefetching.
-    pub fn nearby(&self, print: u64) -> u64 {
-        self.slots[self.home(print)]
-    }
-
-    pub fn has(&self, print: u64) -> bool {
-        if print == 0 { self.has_zero } else { self.slots.get(self.index_of(print)) == Some(&print) }
-    }
-
-    /// Returns whether the fingerprint is new.
-    pub fn insert(&mut self, print: u64) -> bool {
-        if print == 0 {
-            return !std::mem::replace(&mut self.has_zero, true);
-        }
-        let index = self.index_of(print);
-        if self.slots.get(index) == Some(&print) {
-            return false;
-        }
+    fn add(&mut self, index: usize, print: u64) {
         self.put(index, print);
         self.count += 1;
         // The maximum load factor is 5/6.
         if self.count > self.places / 6 * 5 {
             self.grow();
         }
-        true
     }
 
     /// Inserts a fingerprint at `index`, shifting the following ones up to the next empty slot.
@@ -106,10 +131,6 @@ impl FingerprintSet {
                 free = index + 1;
             }
         }
-    }
-
-    pub fn bytes(&self) -> u64 {
-        (self.slots.capacity() * 8) as u64
     }
 }
 

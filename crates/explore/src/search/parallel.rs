@@ -151,8 +151,8 @@ fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: 
         let state = &unpacked[..];
         let is_known = space.look_up(state, &mut batch);
         let (mut moves, mut broken) = (false, None);
-        visited.expect((0..batch.len()).filter_map(|choice| batch.print(choice)));
-        for choice in (0..batch.len()).filter(|&choice| is_known && !batch.is_idle(choice)) {
+        visited.expect(batch.prints());
+        for choice in batch.active().iter().filter(|_| is_known).map(|&choice| choice as usize) {
             moves = moves || space.moves(&batch, choice, &mut room);
             if !space.stays_within(&batch, choice) {
                 continue;

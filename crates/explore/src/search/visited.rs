@@ -28,6 +28,7 @@ impl Visited {
     }
 
     /// Inserts a fingerprint and returns whether it was new. If so, the caller must also call `add`.
+    #[inline]
     pub fn is_new(&mut self, print: u64) -> bool {
         self.fingerprints.insert(print)
     }

@@ -10,6 +10,8 @@ pub(crate) struct Batch {
     /// The full states, concatenated.
     words: Vec<u32>,
     entries: Vec<Entry>,
+    /// The indices of the successors, except for those that are known to equal their parent.
+    active: Vec<u32>,
     /// The cache misses. The list of successors is incomplete unless this is empty.
     pub missing: Vec<CacheMiss>,
     /// The nesting depth of immediate deliveries.
@@ -66,11 +68,15 @@ impl Batch {
     pub fn push(&mut self, state: &[u32], led: Move) {
         let from = self.words.len() as u32;
         self.words.extend_from_slice(state);
+        self.active.push(self.entries.len() as u32);
         self.entries.push(Entry { led, from, to: self.words.len() as u32, change: None });
     }
 
     #[inline(always)]
-    pub fn push_change(&mut self, change: Change, led: Move) {
+    pub fn push_change(&mut self, change: Change, led: Move, is_idle: bool) {
+        if !is_idle {
+            self.active.push(self.entries.len() as u32);
+        }
         self.entries.push(Entry { led, from: 0, to: 0, change: Some(change) });
     }
 
@@ -83,6 +89,7 @@ impl Batch {
     pub fn clear(&mut self) {
         self.words.clear();
         self.entries.clear();
+        self.active.clear();
         self.missing.clear();
         self.is_endless = false;
     }
@@ -110,13 +117,14 @@ impl Batch {
         entry.change.as_ref().map(|change| (change, entry.led))
     }
 
-    /// Returns a successor's precomputed fingerprint. Only deltas have one.
-    pub fn print(&self, index: usize) -> Option<u64> {
-        self.entries[index].change.as_ref().map(|change| change.print)
+    /// The indices of the successors that may differ from their parent.
+    pub fn active(&self) -> &[u32] {
+        &self.active
     }
 
-    pub fn is_idle(&self, index: usize) -> bool {
-        self.entries[index].change.as_ref().is_some_and(|change| change.is_idle)
+    /// The precomputed fingerprints of the active successors. Only deltas have one.
+    pub fn prints(&self) -> impl Iterator<Item = u64> {
+        self.active.iter().filter_map(|&index| Some(self.entries[index as usize].change.as_ref()?.print))
     }
 
     pub fn write(&mut self, index: usize, state: &[u32]) {

@@ -12,7 +12,7 @@ use crate::tables::{Input, Transition};
 
 /// The changes to the system state that come from the event that triggers a step, not from the step's handler: for
 /// example, the removal of the delivered message.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Cause {
     /// The index, in the in-flight list, of the message to remove.
     pub taken: Option<u32>,
@@ -42,8 +42,6 @@ pub(super) struct SourceState<'a> {
 pub(crate) struct Change {
     /// The successor's fingerprint.
     pub print: u64,
-    /// Whether the successor equals its parent.
-    pub is_idle: bool,
     cause: Cause,
     index: u32,
     local: u32,
@@ -93,6 +91,13 @@ impl StateSpace {
         let (Trigger { index: place, deed, cause, .. }, state) = (trigger, before.state);
         let outcome = self.tables.outcome(number);
         let (local, mut history) = (outcome.local, state[self.at_history()]);
+        let led = Move { deed, outcome: Some(number) };
+        // A node ignores most copies of a message that it has already handled.
+        if outcome.is_silent && local == state[place] && cause == Cause::default() {
+            let change = Change { print: before.print, cause, index: place as u32, local, history };
+            return out.push_change(change, led, true);
+        }
+
         let mut print = before.print.wrapping_add(self.network_change(state, cause, number));
         let mut replace = |was: u64, is: u64| print = print.wrapping_sub(was).wrapping_add(is);
         if local != state[place] {
@@ -116,9 +121,8 @@ impl StateSpace {
                 counter_print(at, state[at] + progress_increment(cause, outcome)),
             );
         }
-        let change =
-            Change { print, is_idle: print == before.print, cause, index: place as u32, local, history };
-        out.push_change(change, Move { deed, outcome: Some(number) });
+        let change = Change { print, cause, index: place as u32, local, history };
+        out.push_change(change, led, print == before.print);
     }
 
     /// Returns the amount by which a step changes the fingerprint of the messages in flight.
