@@ -81,11 +81,18 @@ pub struct Recorder {
     run: Measured,
     counters: Counters,
     gauges: Vec<Gauges>,
-    /// For each query in order: true if it is in `gauges`, false if it is a tally.
-    order: Vec<bool>,
+    /// For each query in order, where its answer comes from.
+    sources: Vec<Source>,
     names: BTreeSet<&'static str>,
     /// The time at which measuring stops.
     end: Ns,
+}
+
+enum Source {
+    /// An index into `Recorder::gauges`.
+    Gauges(usize),
+    /// An index into `Counters::tallies`, and the quantity to read from that tally.
+    Tally(usize, Quantity),
 }
 
 struct Counters {
@@ -100,14 +107,21 @@ struct Counters {
 impl Recorder {
     /// Begins to measure a run in which nothing has happened yet.
     pub fn new(run: Measured, queries: impl IntoIterator<Item = (Query, Windows)>) -> Recorder {
-        let (mut tallies, mut gauges, mut order) = (Vec::new(), Vec::new(), Vec::new());
+        let mut tallies: Vec<Tally> = Vec::new();
+        let mut gauges = Vec::new();
+        let mut sources = Vec::new();
         for (query, windows) in queries {
-            order.push(query.quantity == Quantity::Gauge);
-            match query.quantity {
-                Quantity::Gauge => gauges.push(Gauges::new(query, windows, run.scenario())),
-                _ => tallies.push(Tally::new(query, windows, &run)),
+            if query.quantity == Quantity::Gauge {
+                sources.push(Source::Gauges(gauges.len()));
+                gauges.push(Gauges::new(query, windows, run.scenario()));
+            } else if let Some(index) = tallies.iter().position(|tally| tally.serves(&query, windows)) {
+                sources.push(Source::Tally(index, query.quantity));
+            } else {
+                sources.push(Source::Tally(tallies.len(), query.quantity));
+                tallies.push(Tally::new(query, windows, &run));
             }
         }
+
         let needs_classes = |Tally { query, .. }: &Tally| {
             query.is_at_servers() && (query.keys.is.is_some() || query.keys.by == Some(By::Class))
         };
@@ -122,7 +136,7 @@ impl Recorder {
             run,
             counters: Counters { tallies, classes, nodes, meters },
             gauges,
-            order,
+            sources,
             names: BTreeSet::new(),
             end,
         }
@@ -191,8 +205,9 @@ impl Recorder {
     /// Returns the results so far. Unfinished calls and requests count with their current age as their duration.
     pub fn readings(&self) -> Readings {
         let (scenario, classes, now) = (self.run.scenario(), self.run.classes(), self.run.reached());
-        let mut of_calls = self.counters.tallies.iter().map(|tally| {
-            let mut tally = tally.clone();
+        let of_calls = |index: usize, quantity| {
+            let mut tally = self.counters.tallies[index].clone();
+            tally.query.quantity = quantity;
             if tally.query.is_at_servers() {
                 for node in self.counters.nodes.iter() {
                     for span in self.run.unfinished(node) {
@@ -203,10 +218,12 @@ impl Recorder {
                 self.run.open().for_each(|call| tally.add(&at_client(call, now, None)));
             }
             tally.series(now, scenario, classes)
-        });
-        let mut of_gauges = self.gauges.iter().map(|gauges| gauges.series(scenario));
-        let next = |&is_gauge: &bool| if is_gauge { of_gauges.next() } else { of_calls.next() };
-        let series = self.order.iter().filter_map(next).collect();
+        };
+        let answer = |source: &Source| match *source {
+            Source::Gauges(index) => self.gauges[index].series(scenario),
+            Source::Tally(index, quantity) => of_calls(index, quantity),
+        };
+        let series = self.sources.iter().map(answer).collect();
         Readings { series, gauges: self.names.clone(), classes: classes.to_vec(), events: self.run.events() }
     }
 }

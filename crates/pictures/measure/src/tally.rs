@@ -134,7 +134,26 @@ impl Tally {
         }
     }
 
+    /// Whether these counts also answer `query`. One histogram serves the mean and all percentiles, for example.
+    pub fn serves(&self, query: &Query, windows: Windows) -> bool {
+        let counted = |quantity| match quantity {
+            Quantity::Percentile(_) | Quantity::Latency => Quantity::Mean,
+            Quantity::Load => Quantity::Count,
+            other => other,
+        };
+        counted(self.query.quantity) == counted(query.quantity)
+            && self.query.keys == query.keys
+            && self.windows == windows
+    }
+
+    #[inline]
     pub fn add(&mut self, request: &Request) {
+        if request.server.is_some() == self.is_at_servers {
+            self.count(request);
+        }
+    }
+
+    fn count(&mut self, request: &Request) {
         let Some(origin) = self.origin(request) else { return };
         let Example { from, to, .. } = request.example;
         let (took, quantity) = (to.since(from), self.query.quantity);
@@ -218,9 +237,7 @@ impl Tally {
     /// request.
     fn origin(&self, request: &Request) -> Option<Group> {
         let keys = &self.query.keys;
-        if request.server.is_some() != self.is_at_servers
-            || !request.class.map_or(keys.is.is_none(), |class| self.classes[class])
-        {
+        if !request.class.map_or(keys.is.is_none(), |class| self.classes[class]) {
             return None;
         }
         let server = request.server.map_or(Some(Group::All), |node| self.servers.group(node))?;

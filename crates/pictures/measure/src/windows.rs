@@ -58,7 +58,9 @@ impl Windows {
     }
 
     pub(crate) fn at(&self, time: Ns) -> Option<usize> {
-        (self.from..self.to).contains(&time).then(|| ((time.0 - self.from.0) / self.width.0) as usize)
+        let offset = (self.from..self.to).contains(&time).then(|| time.0 - self.from.0)?;
+        // A table has one window, and need not pay for a division.
+        Some(if offset < self.width.0 { 0 } else { (offset / self.width.0) as usize })
     }
 
     pub(crate) fn get(&self, index: usize) -> (Ns, Ns) {

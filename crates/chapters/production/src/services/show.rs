@@ -29,8 +29,11 @@ fn sum(role: &Role, node: &Node, number: fn(&Link, &Route) -> Option<usize>) -> 
     links.filter_map(|(link, route)| number(link, route)).reduce(|one, other| one + other)
 }
 
+const MAX_GAUGES: usize = 19;
+
 pub(super) fn gauges(role: &Role, node: &Node) -> Vec<Gauge> {
-    let (counts, server, mut gauges) = (&node.counts, &node.server, Vec::new());
+    let Node { counts, server, .. } = node;
+    let mut gauges = Vec::with_capacity(MAX_GAUGES);
     if !node.is_client {
         gauges.extend([
             Gauge::level("depth", server.queue.len()),

@@ -12,7 +12,7 @@ use lightcone_measure::{Chart, Job, Plot, Query, Recorder, Series, changed};
 use lightcone_protocols::{all, find};
 use lightcone_sim::Scenario;
 use lightcone_sim::measured::Measured;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 fn scenario(protocol: &str, changes: &Value) -> Scenario {
     changed(&(find(protocol).unwrap().scenario)(None), changes.as_object().unwrap(), all()).unwrap()
@@ -44,4 +44,17 @@ fn assert_near(found: f64, expected: f64, percent: f64) {
         (found - expected).abs() <= expected * percent / 100.0,
         "{found} is not within {percent} % of {expected}"
     );
+}
+
+#[test]
+fn a_query_has_the_same_answer_alone_and_among_others() {
+    let scenario = scenario("services", &json!({ "until": "5s" }));
+    let queries =
+        ["p99", "load", "mean", "gauge:name=depth", "count", "max", "p99:from=2s", "waited", "mean:by=node"];
+    let parsed = queries.map(|query| Query::try_from(json!(query)).unwrap());
+    let session = (find("services").unwrap().start)(scenario.clone()).unwrap();
+    let together = Recorder::whole(Measured::of(&*session).unwrap(), &parsed).unwrap().series;
+
+    assert!(together.iter().all(|series| !series.is_empty()));
+    assert_eq!(together, queries.map(|query| series(&scenario, json!(query))));
 }
