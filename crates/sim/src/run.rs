@@ -9,7 +9,7 @@ use crate::order::Key;
 use crate::protocol::any::{cast, cast_some};
 use crate::protocol::call::TypedCall;
 use crate::protocol::{LogView, MsgView};
-use crate::session::{Condition, EventExplanation, NodeView, Pending, Progress, Simulation};
+use crate::session::{EventExplanation, NodeView, Pending, Progress, Simulation};
 use crate::trace::Trace;
 use crate::validate::BadScenario;
 use crate::{NodeId, Ns, Protocol, Scenario, Session};
@@ -158,10 +158,6 @@ impl<P: Protocol> Session for Run<P> {
 
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView> {
         self.engine.node(node, now)
-    }
-
-    fn condition(&self, node: NodeId, now: Key) -> Option<Condition> {
-        self.engine.condition(node, now)
     }
 
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {

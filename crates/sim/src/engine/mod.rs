@@ -16,6 +16,7 @@ mod memory;
 mod node;
 mod part;
 mod queue;
+mod recent_views;
 mod record;
 mod replay;
 mod reuse;
@@ -76,6 +77,7 @@ pub(crate) struct Engine {
     under_way: Vec<MsgId>,
     snapshots: Snapshots,
     call_words: Mutex<calls::CallWords>,
+    recent_views: recent_views::RecentViews,
 }
 
 impl Engine {
@@ -114,6 +116,7 @@ impl Engine {
             nodes: vec![LiveNode::default(); set.len()],
             queue: Queue::new(),
             call_words: Mutex::default(),
+            recent_views: Default::default(),
             guard: Guard::new(&scenario),
             #[cfg(feature = "planted")]
             flaw: None,

@@ -24,14 +24,6 @@ use crate::session::{Condition, EventExplanation, NodeView, Pending, PendingItem
 use crate::trace::{Cause, EventKind, FateKind, Instant, MARK_EVERY, NEVER, Trace};
 use crate::{NodeId, Ns, Scenario, Session, sorted, words};
 
-fn condition(past: &Past) -> Condition {
-    match past {
-        Past { is_up: false, .. } => Condition::Down,
-        Past { is_paused: true, .. } => Condition::Paused,
-        _ => Condition::Up,
-    }
-}
-
 impl Session for Engine {
     fn scenario(&self) -> &Scenario {
         &self.scenario
@@ -53,16 +45,15 @@ impl Session for Engine {
         self
     }
 
-    fn condition(&self, node: NodeId, now: Key) -> Option<Condition> {
-        let index = self.trace.nodes.index(node)?;
-        Some(condition(&self.node_after(index, self.trace.node_count_until(node, now))))
-    }
-
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView> {
         let index = self.trace.nodes.index(node)?;
         let past = self.node_after(index, self.trace.node_count_until(node, now));
         let clock = &self.trace.lanes[index].clock;
-        let condition = condition(&past);
+        let condition = match past {
+            Past { is_up: false, .. } => Condition::Down,
+            Past { is_paused: true, .. } => Condition::Paused,
+            _ => Condition::Up,
+        };
         let (protocol, state) = (&self.machine.protocol, past.memory.state());
         Some(NodeView {
             condition,
@@ -128,10 +119,12 @@ impl Session for Engine {
     }
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
-        let view = self.named_view(id)?;
-        let [label, sentence] =
-            [self.spoken_label(id, view.label), view.sentence].map(|it| self.scenario.named(it));
-        Some(MsgView { label, sentence, ..view })
+        self.recent_views.get_or_describe((id, self.trace.order.len()), || {
+            let view = self.named_view(id)?;
+            let [label, sentence] =
+                [self.spoken_label(id, view.label), view.sentence].map(|it| self.scenario.named(it));
+            Some(MsgView { label, sentence, ..view })
+        })
     }
 
     fn written_label(&self, id: MsgId) -> Option<String> {

@@ -2,7 +2,7 @@
 
 use std::any::Any;
 
-use super::{Condition, EventExplanation, NodeView, Pending, Progress, Simulation, SketchMarks, Spans};
+use super::{EventExplanation, NodeView, Pending, Progress, Simulation, SketchMarks, Spans};
 use crate::ids::{EventId, MsgId, OpId};
 use crate::order::Key;
 use crate::protocol::call::TypedCall;
@@ -41,11 +41,6 @@ pub trait Session {
 
     /// A node's state at a moment.
     fn node(&self, node: NodeId, now: Key) -> Option<NodeView>;
-
-    /// Whether a node is up, paused or down. This can be much quicker than [`Session::node`].
-    fn condition(&self, node: NodeId, now: Key) -> Option<Condition> {
-        Some(self.node(node, now)?.condition)
-    }
 
     /// Returns up to `count` entries of a server's log as of `now`, skipping the first `before`; `None` if the server
     /// keeps no log.

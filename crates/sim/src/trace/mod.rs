@@ -406,4 +406,15 @@ impl Trace {
         let position = lane.statuses.partition_point(|&(from, _)| from <= index);
         lane.statuses[..position].last()?.1
     }
+
+    pub(crate) fn is_paused(&self, node: NodeId, now: Key) -> bool {
+        use EventKind::{Amnesia, Crash, Pause, Resume};
+
+        let count = self.node_count_until(node, now) as usize;
+        let past = self.lane(node).into_iter().flat_map(|lane| lane.events.iter().take(count));
+        // A paused node takes no step, so the search ends at the latest one.
+        let decides =
+            |kind: &EventKind| kind.is_activation() || matches!(kind, Pause | Resume | Crash | Amnesia);
+        past.map(|event| event.kind).rfind(decides) == Some(Pause)
+    }
 }

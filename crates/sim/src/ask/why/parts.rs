@@ -5,7 +5,6 @@ use super::{Inquiry, LANE_CHARS};
 use crate::ask::{Answer, Tone};
 use crate::ids::{EventId, MsgId};
 use crate::order::Key;
-use crate::session::Condition;
 use crate::sorted::{self, Set};
 use crate::story::exchange::{Exchange, Leg, receiver, sent_in, sent_since};
 use crate::story::round::objection;
@@ -130,7 +129,7 @@ impl Inquiry<'_> {
     }
 
     pub(super) fn is_paused(self, node: NodeId) -> bool {
-        self.session.condition(node, self.now) == Some(Condition::Paused)
+        self.trace.is_paused(node, self.now)
     }
 
     /// Describes the exchange on the peer's lane and highlights its messages. Does nothing if that lane already has a
