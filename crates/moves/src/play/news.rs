@@ -25,7 +25,7 @@ impl Player<'_> {
         let start = trial.made[index].record.at;
         let now = Key::end_of(self.now.at);
 
-        let mut time = None;
+        let mut news = None;
         for horizon in HORIZONS {
             trial.made[index].until = later(start, horizon)?;
             trial.finish().map_err(|stuck| stuck.why)?;
@@ -41,8 +41,8 @@ impl Player<'_> {
                 |node, at| (session.simulation().pictures(node, at), session.log(node, at, 0, MAX_ENTRIES));
             let has_changed =
                 || session.trace().nodes().iter().any(|node| state(node, now) != state(node, trial.now));
-            let news = outcome.or_else(|| story.step(session, now).filter(|_| has_changed()));
-            time = news.map(|news| Ns::ms(news.at.since(start).0.div_ceil(Ns::ms(1).0).max(1)));
+            let is_last = HORIZONS.last() == Some(&horizon);
+            news = outcome.or_else(|| (is_last && has_changed()).then(|| story.step(session, now))?);
             if outcome.is_some() {
                 break;
             }
@@ -52,6 +52,6 @@ impl Player<'_> {
         if self.lookahead == 0 {
             return Err(TOO_MANY_WAITS.to_owned());
         }
-        Ok(time)
+        Ok(news.map(|news| Ns::ms(news.at.since(start).0.div_ceil(Ns::ms(1).0).max(1))))
     }
 }

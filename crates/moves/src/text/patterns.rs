@@ -38,10 +38,10 @@ impl Language<'_> {
     /// Matches `words` against each of `wordings`, which `|` separates. A wording whose only slot is its subject also
     /// matches as a command: `crash A`.
     pub(super) fn matching(self, wordings: &str, words: &[&str]) -> Option<Slots> {
+        let stems: Vec<&str> = words.iter().map(|word| stem(word)).collect();
         wordings.split('|').find_map(|wording| {
             let mut pattern = tokens(wording);
-            let is_there =
-                |own: &&str| slot_name(own).is_some() || words.iter().any(|word| stem(word) == stem(own));
+            let is_there = |own: &&str| slot_name(own).is_some() || stems.contains(&stem(own));
             if !pattern.iter().all(is_there) {
                 return None;
             }
