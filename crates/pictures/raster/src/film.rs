@@ -13,7 +13,9 @@ use crate::signature::SOFTWARE;
 /// The delay of the last frame before the loop restarts, in hundredths of a second.
 const LAST_FRAME_DELAY_CENTISECONDS: u16 = 200;
 /// The approximate number of pixels sampled to choose the palette.
-const SAMPLE_PX: usize = 200_000;
+const SAMPLE_PX: usize = 30_000;
+/// Of consecutive pixels of one colour, only so many count for the palette. Otherwise nearly all samples would be background.
+const MAX_RUN_PX: usize = 16;
 /// The transparent palette index, used for unchanged pixels. Long runs of it compress well.
 const TRANSPARENT_INDEX: u8 = 255;
 /// The size of the cache from colours to palette indices.
@@ -129,9 +131,13 @@ struct Palette {
 
 impl Palette {
     fn new(samples: &[u8]) -> Palette {
+        let runs = samples.as_chunks::<4>().0.chunk_by(|one, next| one == next);
+        let samples: Vec<u8> =
+            runs.flat_map(|run| run[..run.len().min(MAX_RUN_PX)].as_flattened()).copied().collect();
+
         // NeuQuant's sampling factor: 1 is best, 30 fastest.
         let care = (samples.len() / 4 / SAMPLE_PX).clamp(1, 30);
-        let colours = NeuQuant::new(care as i32, usize::from(TRANSPARENT_INDEX), samples);
+        let colours = NeuQuant::new(care as i32, usize::from(TRANSPARENT_INDEX), &samples);
         let black = colours.index_of(&[0, 0, 0, 255]) as u8;
         Palette { colours, recent: vec![([0; 3], black); COLOUR_CACHE_SLOTS] }
     }

@@ -178,26 +178,29 @@ fn overlap(one: &IntRect, other: &IntRect) -> bool {
         && other.top() < one.bottom()
 }
 
-/// Turns off the clipping of the nested `<svg>` element that holds the diagram, because clipping triples the rendering
-/// time. Does so only if the clip cuts nothing off: its `viewBox` starts at the origin, and it reaches the picture's
-/// right and bottom edges.
+/// Replaces the clip of the nested `<svg>` element that holds the diagram, because clipping triples the rendering time.
+/// Four rectangles in the background's colour cover what lies outside it.
 pub(crate) fn without_clip(svg: &str) -> Cow<'_, str> {
-    let number = |tag: &str, name: &str| -> Option<f64> {
-        tag.split_once(&format!(" {name}=\""))?.1.split_once('"')?.0.parse().ok()
+    /// Lies outside every picture.
+    const FAR: f64 = 1e5;
+
+    let covered = || {
+        let (before, rest) = svg.split_once("\n<svg ")?;
+        let (nested, after) = rest.split_once("\n</svg>\n")?;
+        let tag = format!(" {}", nested.lines().next()?);
+        let number =
+            |name: &str| tag.split_once(&format!(" {name}=\""))?.1.split_once('"')?.0.parse::<f64>().ok();
+        let (x, y) = (number("x")?, number("y")?);
+        let (right, bottom) = (x + number("width")?, y + number("height")?);
+
+        let side = 2.0 * FAR;
+        let corners = [(x - side, -FAR), (right, -FAR), (-FAR, y - side), (-FAR, bottom)];
+        let covers = corners.map(|(x, y)| {
+            format!("<rect class=\"ground\" x=\"{x}\" y=\"{y}\" width=\"{side}\" height=\"{side}\"/>\n")
+        });
+        Some(format!("{before}\n<svg overflow=\"visible\" {nested}\n</svg>\n{}{after}", covers.concat()))
     };
-    let is_whole = |tag: &str| {
-        let ends = |place: &str, side: &str| Some(number(tag, place)? + number(tag, side)?);
-        tag.contains(" viewBox=\"0 0 ")
-            && ends("x", "width") == number(svg, "width")
-            && ends("y", "height") == number(svg, "height")
-    };
-    match svg.find("\n<svg ") {
-        Some(place) if svg[place + 1..].lines().next().is_some_and(is_whole) => {
-            let (before, after) = svg.split_at(place + "\n<svg ".len());
-            Cow::Owned(format!("{before}overflow=\"visible\" {after}"))
-        }
-        _ => Cow::Borrowed(svg),
-    }
+    covered().map_or(Cow::Borrowed(svg), Cow::Owned)
 }
 
 /// Whether an SVG line is the veil: the translucent shape that fades the diagram after the playhead. Only its moving
@@ -312,7 +315,8 @@ mod tests {
         });
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"200\" height=\"60\" viewBox=\"0 0 200 60\">\n\
-             <title>at {now}</title>\n<style>\n.veil {{ fill: white; fill-opacity: 0.5; }}</style>\n\
+             <title>at {now}</title>\n<style>\n.veil {{ fill: white; fill-opacity: 0.5; }}\n.ground {{ fill: white; }}</style>\n\
+             <rect class=\"ground\" width=\"200\" height=\"60\"/>\n\
              <svg x=\"20\" y=\"0\" width=\"180\" height=\"60\" viewBox=\"0 0 180 60\">\n<g class=\"layer-marks\">\n\
              {first}\n{second}\n<path class=\"veil\" d=\"M{now} 0L180 0L180 60L{now} 60Z\"/>\n\
              <line x1=\"{now}\" y1=\"0\" x2=\"{now}\" y2=\"60\" stroke=\"black\"/>\n</g>\n</svg>\n</svg>\n"
@@ -341,10 +345,13 @@ mod tests {
     }
 
     #[test]
-    fn only_a_part_of_a_run_needs_its_clip() {
-        let whole = picture(0, ["red", "blue"]);
-        assert!(without_clip(&whole).contains("overflow"));
-        let part = whole.replace("viewBox=\"0 0 180", "viewBox=\"9 0 180");
-        assert_eq!(without_clip(&part), part);
+    fn a_picture_without_its_clip_looks_the_same() {
+        let painter = Painter::new("");
+        // The veil and the red circle reach beyond the nested picture's left edge.
+        let part = picture(0, ["red", "blue"]).replace("viewBox=\"0 0 180", "viewBox=\"19 0 180");
+        let [clipped, covered] = [&*part, &without_clip(&part)].map(|svg| painter.pixels(svg, 1.0).unwrap());
+
+        assert!(without_clip(&part).contains("overflow"));
+        assert!(std::iter::zip(clipped.data(), covered.data()).all(|(one, other)| one.abs_diff(*other) <= 2));
     }
 }
