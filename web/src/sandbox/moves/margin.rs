@@ -133,7 +133,7 @@ impl Margin<'_> {
         let scenario = &self.doc.scenario;
         let moves = moves_at(scenario, at);
         let words = scenario.moves.iter().flat_map(|all| &all[moves.clone()]).map(|it| it.title.as_str());
-        let words = Vec::from_iter(words).join(". ");
+        let words = Vec::from_iter(words).join("; ");
         let is_current = moves == moves_at(scenario, self.doc.now);
         let change = self.opening(Some(Spot::Move(at))).reform(drop);
         html! {

@@ -84,8 +84,8 @@ fn candidate_hue(trace: &Trace, event: EventId) -> Option<u8> {
     let since = trace.event(first)?.key;
 
     let earlier = trace.lanes().filter(|&(node, lane)| {
-        let count = trace.node_count_until(node, since);
-        let past = &lane.statuses[..lane.statuses.partition_point(|it| it.0 <= count)];
+        let past = &lane.statuses
+            [..lane.statuses.partition_point(|it| key_of(trace, EventId { node, index: it.0 }) <= since)];
         let mut recent = past.iter().rev().filter_map(|it| it.1).take_while(|it| it.epoch >= Some(epoch));
         node != event.node && recent.any(|status| stands_for(status) == Some(epoch))
     });

@@ -48,7 +48,7 @@ fn moves_in(
         let untitled = moves.iter().filter(|it| Some(it.start()) > titled);
         let titles: Vec<&str> = untitled.map(|it| it.title.as_str()).filter(|it| !it.is_empty()).collect();
         let at = moves[0].start().max(after);
-        (at <= end && !titles.is_empty()).then(|| (at, Item::Move(titles.join(". "))))
+        (at <= end && !titles.is_empty()).then(|| (at, Item::Move(titles.join("; "))))
     })
 }
 

@@ -27,7 +27,7 @@ impl Excerpt {
             let moves = trace.moves_until(span.end).iter().filter(|it| span.has(it.start()));
             let titles: Vec<&str> =
                 moves.clone().map(|it| it.title.as_str()).filter(|it| !it.is_empty()).collect();
-            let title = moves.clone().next_back().map(|last| (titles.join(". "), last.start()));
+            let title = moves.clone().next_back().map(|last| (titles.join("; "), last.start()));
             let episode = story.episodes(span.end).pop().filter(|it| span.has(it.end()));
             let outcome =
                 episode.map(|it| Sentence { tally: None, ..sentences::of_episode(session, story, it) });
