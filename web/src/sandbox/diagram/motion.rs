@@ -135,13 +135,14 @@ fn grow(root: &Element, id: MsgId) -> Option<[Element; 2]> {
 
     let line: Element = arrow.clone_node().ok()?.dyn_into().ok()?;
     line.remove_attribute(target::ATTRIBUTE).ok()?;
-    line.set_attribute("pathLength", "1").ok()?;
+    for (name, value) in [("x1", 0.0), ("y1", 0.0), ("x2", (x2 - x1).hypot(y2 - y1)), ("y2", 0.0)] {
+        line.set_attribute(name, &value.to_string()).ok()?;
+    }
+    let angle = (y2 - y1).atan2(x2 - x1).to_degrees();
+    line.set_attribute("transform", &format!("translate({x1} {y1}) rotate({angle})")).ok()?;
+    let place = format!("translate({x1}px,{y1}px) rotate({angle}deg)");
     svg.append_child(&line).ok()?;
-    animate(
-        &line,
-        &format!(r#"{{"strokeDasharray":["{GROWN} 1","1 1"],"easing":"ease-in-out"}}"#),
-        TRAVEL_MS.into(),
-    );
+    travel(&line, &format!("{place} scaleX({GROWN})"), &format!("{place} scaleX(1)"));
 
     let dot = document().create_element_ns(Some(SVG), "circle").ok()?;
     let end = format!("translate({x2} {y2})");
@@ -150,9 +151,11 @@ fn grow(root: &Element, id: MsgId) -> Option<[Element; 2]> {
     }
     svg.append_child(&dot).ok()?;
     let [x, y] = [(x1, x2), (y1, y2)].map(|(from, to)| from + GROWN * (to - from));
-    let frames = format!(
-        r#"{{"transform":["translate({x}px,{y}px)","translate({x2}px,{y2}px)"],"easing":"ease-in-out"}}"#
-    );
-    animate(&dot, &frames, TRAVEL_MS.into());
+    travel(&dot, &format!("translate({x}px,{y}px)"), &format!("translate({x2}px,{y2}px)"));
     Some([line, dot])
+}
+
+/// Animates only the transform. For any other property, the browser would paint the whole diagram again in each frame.
+fn travel(shape: &Element, from: &str, to: &str) {
+    animate(shape, &format!(r#"{{"transform":["{from}","{to}"],"easing":"ease-in-out"}}"#), TRAVEL_MS.into());
 }
