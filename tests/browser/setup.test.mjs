@@ -129,11 +129,15 @@ test("a rate in the set-up makes servers crash by chance: the diagram shows and 
   assert.equal(await field("a crash lasts up to").inputValue(), "500 ms");
   await write("a crash lasts up to", "ever");
   await toEnd(page);
-  await until(async () => (await byChance(page, "crashes; its disk stays")).length > 0, "a crash by chance");
   await until(async () => (await cards(page)).some(({ condition }) => condition === "down"), "a server that is down");
   assert.deepEqual(await script(page), [], "chance writes no script");
   // Raft survives all crashes: what is lost is progress.
   assert.deepEqual(await invariants(page), { watched, violated: [] });
+
+  // The diagram draws only the marks near the playhead.
+  await press(page, "Home");
+  await stepUntil(page, async () => (await cards(page)).some(({ condition }) => condition === "down"), "the first crash");
+  await until(async () => (await byChance(page, "crashes; its disk stays")).length > 0, "a crash by chance");
   const [{ event }] = await byChance(page, "crashes; its disk stays");
   await page.locator(`svg.body [data-target="event ${event}"].crash`).first().click();
   await page.getByText("That is one of the run's random faults.").waitFor({ state: "attached" });
