@@ -42,6 +42,24 @@ test("an improvised run becomes a deck in three clicks", async (t) => {
   assert.ok(latex.includes(`<1-${pages}>`) && latex.includes(`{${pdf.name}}`), latex);
 });
 
+test("a long deck shows its progress, and can be cancelled", async (t) => {
+  const { page } = await open(t, { url: `#moves?text=raft;A%20times%20out${";put%20x%201%20at%20A".repeat(80)}` });
+  await ready(page);
+  const downloads = [];
+  page.on("download", (file) => downloads.push(file));
+  const slides = await sharing(page, "Slides");
+  await slides.getByRole("button", { name: "Save PowerPoint" }).click();
+  await slides.locator('progress:not([value="0"])').waitFor();
+
+  await slides.getByRole("button", { name: "Cancel" }).click();
+  await slides.getByText("Cancelled.").waitFor();
+  assert.ok(await slides.getByRole("progressbar").isHidden());
+
+  // The cancelled deck would have ended before this one.
+  const pdf = await download(page, () => slides.getByRole("button", { name: "Save PDF for Beamer" }).click());
+  assert.deepEqual(downloads.map((file) => file.suggestedFilename()), [pdf.name]);
+});
+
 test("the picture and the slides of a story show that story", async (t) => {
   const { page } = await open(t, { url: "#raft?until=3s&t=700ms&view.story=true" });
   await ready(page);

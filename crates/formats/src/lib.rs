@@ -12,6 +12,7 @@ pub mod lines;
 pub mod link;
 pub mod maelstrom;
 pub mod page;
+pub mod pause;
 pub mod picture;
 pub mod schema;
 pub mod slides;

@@ -9,6 +9,7 @@ pub mod lazy;
 pub mod parts;
 pub mod site;
 pub mod style;
+pub mod task;
 pub mod workers;
 
 pub use lightcone_web_state::{memory, store};

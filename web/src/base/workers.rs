@@ -14,8 +14,8 @@ use std::pin::pin;
 
 use futures_util::future::{Either, join_all, select};
 use gloo::timers::future::TimeoutFuture;
-use gloo::utils::{document, window};
-use js_sys::{Function, Promise};
+use gloo::utils::window;
+use js_sys::Promise;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
@@ -24,6 +24,7 @@ use wasm_bindgen_futures::JsFuture;
 use crate::base::dom;
 use crate::base::hooks::media;
 use crate::base::lazy::Part;
+use crate::base::task::pause;
 
 /// Each worker has its own copy of the program's memory, and a browser ends a tab that takes too much.
 const MAX_WORKERS: usize = 8;
@@ -31,8 +32,6 @@ const MAX_WORKERS: usize = 8;
 const MAX_WORKERS_ON_PHONE: usize = 3;
 /// The time for which a worker works before it answers.
 const WORKER_SLICE_MS: f64 = 100.0;
-/// The length of a slice on the page's own thread, which handles no input meanwhile.
-const OWN_SLICE_MS: f64 = 32.0;
 const WATCH_INTERVAL_MS: u32 = 150;
 /// The timeout for a worker to fetch its code. Without it, a stalled download would hold up work that the page can do
 /// alone.
@@ -138,27 +137,6 @@ extern "C" {
 
     #[wasm_bindgen(method)]
     fn terminate(handle: &Handle);
-
-    type MessageChannel;
-    type MessagePort;
-
-    #[wasm_bindgen(constructor)]
-    fn new() -> MessageChannel;
-
-    #[wasm_bindgen(method, getter)]
-    fn port1(channel: &MessageChannel) -> MessagePort;
-
-    #[wasm_bindgen(method, getter)]
-    fn port2(channel: &MessageChannel) -> MessagePort;
-
-    #[wasm_bindgen(method, setter)]
-    fn set_onmessage(port: &MessagePort, listener: &Function);
-
-    #[wasm_bindgen(method, js_name = postMessage)]
-    fn post_message(port: &MessagePort, message: u8);
-
-    #[wasm_bindgen(method)]
-    fn close(port: &MessagePort);
 }
 
 /// Dropping a worker ends it, also in the middle of a step.
@@ -248,46 +226,14 @@ async fn try_piece<P: Plan>(worker: &Worker, plan: &RefCell<&mut P>, number: usi
     Some(())
 }
 
-/// Divides work on the page's own thread into slices, between which the browser paints and handles input.
-#[derive(Default)]
-pub struct Slices {
-    end_ms: f64,
-}
-
-impl Slices {
-    /// If the slice is over, calls `before_pause`, yields, and begins the next. Returns the time left in ms.
-    pub async fn pause(&mut self, before_pause: impl FnOnce()) -> f64 {
-        if dom::ms() >= self.end_ms {
-            before_pause();
-            yield_to_browser().await;
-            self.end_ms = dom::ms() + OWN_SLICE_MS;
-        }
-        self.end_ms - dom::ms()
-    }
-}
-
-async fn yield_to_browser() {
-    if !document().hidden() {
-        return TimeoutFuture::new(0).await;
-    }
-
-    // In a hidden tab, a timer may fire only once a minute. Browsers do not delay messages.
-    let channel = MessageChannel::new();
-    let arrival = Promise::new(&mut |resolve, _| channel.port1().set_onmessage(&resolve));
-    channel.port2().post_message(0);
-    let _ = JsFuture::from(arrival).await;
-    channel.port1().close();
-}
-
 async fn in_own_thread<P: Plan>(plan: &RefCell<&mut P>) -> Option<()> {
-    let mut slices = Slices::default();
     loop {
         let number = plan.borrow().open().next()?;
         let input = plan.borrow().input(number);
         let mut piece = P::Run::start(input).await?;
 
         while plan.borrow().open().contains(&number) && !piece.is_over() {
-            let ms = slices.pause(|| ()).await;
+            let ms = pause(|| ()).await;
             let answer = work_for(ms, &mut piece, plan.borrow().is_cancelled());
             plan.borrow_mut().record(number, answer.state);
         }

@@ -110,7 +110,11 @@ impl Run {
     /// Computes until the run is done, memory is full, or at least `ms` have passed and `least` events were computed.
     fn stretch(&mut self, ms: f64, least: u64) {
         let (begin, memory, mut count) = ((self.clock)(), Watch::begin(), 0);
-        let mut session = self.session.borrow_mut();
+        // An export of slides reads the run across its pauses. The run goes on after it.
+        let Ok(mut session) = self.session.try_borrow_mut() else {
+            self.progress = Progress::More;
+            return;
+        };
         while !(self.is_full || (self.is_guarded && session.simulation().runaway().is_some())) {
             self.progress = session.run_until(self.wanted, EVENTS_PER_CLOCK_CHECK);
             count += EVENTS_PER_CLOCK_CHECK;

@@ -16,6 +16,7 @@ use lightcone_web::state::actions::Actions;
 use lightcone_web::state::doc::OpenDocument;
 use lightcone_web::state::lecture::PlayerCommand;
 use lightcone_web::state::opening;
+use pollster::FutureExt;
 
 /// The moment, the sentence and the question.
 type Step = (Key, String, String);
@@ -64,7 +65,7 @@ fn check(text: &str) {
     };
     assert_eq!((0..embed.count()).map(step).collect::<Vec<_>>(), in_lecture, "{text}");
 
-    let slides = SlideMaker::new(all(), Theme::Light, None).item(&item, None).unwrap();
+    let slides = SlideMaker::new(all(), Theme::Light, None).item(&item, None).block_on().unwrap();
     assert_eq!(slides.len(), stops.len(), "{text}");
     let words = |text: &str| text.replace(['.', '?', '!'], "");
     for (slide, stop) in slides.iter().zip(&stops) {

@@ -15,6 +15,7 @@ use lightcone_diagram::Theme;
 use lightcone_labs as labs;
 use lightcone_lectures::deck::SlideMaker;
 use lightcone_sim::ProtocolEntry;
+use pollster::FutureExt;
 
 use crate::args::LabCommand;
 use crate::failure::{Code, Failure};
@@ -45,7 +46,7 @@ pub(super) fn run(
                 let mut checked = check(&lab, registry);
                 if *slides {
                     let maker = SlideMaker::new(registry, Theme::Light, None);
-                    checked.claims.extend(maker.check(&Rc::new(lab.clone())));
+                    checked.claims.extend(maker.check(&Rc::new(lab.clone())).block_on());
                 }
                 if *audit {
                     checked.claims.extend(labs::audit(&lab, registry));

@@ -10,6 +10,7 @@ use lightcone_lectures::handout::{self, PAGE, Page};
 use lightcone_lectures::{Item, Lecture, ROUTE, course};
 use lightcone_raster::Painter;
 use lightcone_sim::ProtocolEntry;
+use pollster::FutureExt;
 
 use super::draw::warn_of_letters;
 use super::slides;
@@ -183,7 +184,7 @@ fn deck(
     let maker = SlideMaker::new(registry, theme, address);
     let mut slides = vec![Slide::new(&lecture.title, Vec::new())];
     for (item, place) in lecture.items.iter().zip(places) {
-        let more = maker.item(item, lab_of(registry, item)?.map(Into::into));
+        let more = maker.item(item, lab_of(registry, item)?.map(Into::into)).block_on();
         slides.extend(more.or_else(|why| Failure::bad(format!("{place}: {why}")))?);
     }
     Ok(Deck::new(&lecture.title, theme, slides))

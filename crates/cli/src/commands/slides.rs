@@ -5,11 +5,13 @@ use std::path::Path;
 use std::rc::Rc;
 
 use lightcone_diagram::{Flow, Rows};
+use lightcone_formats::pause::NO_PAUSE;
 use lightcone_formats::slides::{Deck, SIZE};
 use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_raster::{FONTS, Painter};
 use lightcone_sim::ProtocolEntry;
 use lightcone_sim::order::Key;
+use pollster::FutureExt;
 
 use super::draw::{has_ending, screen, warn_of_letters};
 use crate::Streams;
@@ -56,7 +58,8 @@ pub(super) fn draw(
         }
         refuse_flags_of_runs(source, picture)?;
         let lab = Rc::new(super::lab::open(registry, name, streams)?);
-        let slides = maker.lab(name, &lab).or_else(|why| Failure::bad(format!("{name}: {why}")))?;
+        let slides =
+            maker.lab(name, &lab).block_on().or_else(|why| Failure::bad(format!("{name}: {why}")))?;
         write(&Deck::new(&lab.title, picture.theme, slides), &picture.output, streams)?;
         if let Some(warning) = lab.export_warning() {
             writeln!(streams.err, "lightcone: {name}: {warning}")?;
@@ -95,7 +98,7 @@ pub(super) fn draw(
             document.view.insert(name.to_owned(), is_shown.into());
         }
     }
-    let slides = maker.run(title, run, &document, &screen, &moments);
+    let slides = maker.run(title, run, &document, &screen, &moments).block_on();
     if picture.address.is_some() && slides.iter().all(|slide| slide.link.is_none()) {
         writeln!(streams.err, "lightcone: {NO_LINKS}")?;
     }
@@ -144,7 +147,11 @@ fn is_lab(name: &str) -> bool {
 /// Writes PowerPoint or PDF. For a PDF, prints the Beamer frame that shows it.
 pub(super) fn write(deck: &Deck, output: &Path, streams: &mut Streams<'_>) -> Result<(), Failure> {
     let is_pdf = has_ending(output, "pdf");
-    let bytes = if is_pdf { pdf(deck, streams.err)? } else { deck.pptx().map_err(Failure::BadInput)? };
+    let bytes = if is_pdf {
+        pdf(deck, streams.err)?
+    } else {
+        deck.pptx(NO_PAUSE).block_on().map_err(Failure::BadInput)?
+    };
     streams.files.write(output, bytes, earlier::export)?;
     if let Some(warning) = deck.warning() {
         writeln!(streams.err, "{warning}")?;
@@ -163,7 +170,7 @@ pub(super) fn write(deck: &Deck, output: &Path, streams: &mut Streams<'_>) -> Re
 }
 
 fn pdf(deck: &Deck, err: &mut dyn Write) -> Result<Vec<u8>, Failure> {
-    let (bytes, missing) = deck.pdf(FONTS);
+    let (bytes, missing) = deck.pdf(FONTS, NO_PAUSE).block_on();
     let painter = Painter::new(&missing);
     warn_of_letters(&painter, err)?;
     if painter.missing_letters() == missing {

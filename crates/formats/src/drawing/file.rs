@@ -33,6 +33,7 @@ pub fn with_attributes(svg: &str) -> String {
     let light = sheet.and_then(|(css, _)| css.split("@media").next()).unwrap_or_default();
     let styles = StyleSheet::new(light);
 
+    let mut known = BTreeMap::new();
     let mut layer = "";
     let mut file = String::new();
     let mut rest = svg;
@@ -40,28 +41,43 @@ pub fn with_attributes(svg: &str) -> String {
         let tag = line.strip_prefix('<').and_then(|rest| rest.split_once(" class=\""));
         let tag = tag.and_then(|(element, rest)| Some((element, rest.split_once('"')?.0)));
         let end = line.find('>').map_or(0, |end| line[..end].trim_end_matches('/').len());
-        let mut added = String::new();
+        let mut added = "";
         match tag {
             Some(("g", class)) => layer = class.trim_start_matches("layer-"),
             Some((element @ ("line" | "path" | "circle" | "rect" | "text"), classes)) => {
-                let mut properties = styles.properties(layer, element, classes);
-                if element == "text" && properties.get("stroke").is_some_and(|stroke| stroke != "none") {
-                    let halo = attributes(&properties, &HALO)
-                        + &attributes(&properties, &["opacity", "font-weight"]);
+                let entry = known.entry((layer, element, classes));
+                let (own, halo) =
+                    entry.or_insert_with(|| attributes_and_halo(&styles, layer, element, classes));
+                if let Some(halo) = halo {
                     let _ = writeln!(file, "{}{halo} {HALO_ONLY}>{}</text>", &line[..end], words(rest));
-                    properties.retain(|name, _| !name.starts_with("stroke"));
-                    added += " style=\"stroke:none\"";
                 }
-                added += &attributes(&properties, &PAINTS);
+                added = own;
             }
             _ => {}
         }
 
-        file.extend([&line[..end], &added, &line[end..]]);
+        file.extend([&line[..end], added, &line[end..]]);
         rest = &rest[line.len()..];
     }
     // CairoSVG garbles all letters with this keyword, unless it is in small letters. Browsers ignore its case.
     file.replace("text-rendering: geometricPrecision;", "text-rendering: geometricprecision;")
+}
+
+/// An element's attributes, and those of its halo if it is a text that has one.
+fn attributes_and_halo(
+    styles: &StyleSheet,
+    layer: &str,
+    element: &str,
+    classes: &str,
+) -> (String, Option<String>) {
+    let mut properties = styles.properties(layer, element, classes);
+    if element != "text" || properties.get("stroke").is_none_or(|stroke| stroke == "none") {
+        return (attributes(&properties, &PAINTS), None);
+    }
+
+    let halo = attributes(&properties, &HALO) + &attributes(&properties, &["opacity", "font-weight"]);
+    properties.retain(|name, _| !name.starts_with("stroke"));
+    (format!(" style=\"stroke:none\"{}", attributes(&properties, &PAINTS)), Some(halo))
 }
 
 fn attributes(properties: &BTreeMap<String, String>, names: &[&str]) -> String {

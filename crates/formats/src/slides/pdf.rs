@@ -14,6 +14,7 @@ use ttf_parser::{Face, GlyphId};
 
 use super::{Deck, Role, SIZE};
 use crate::drawing::{Drawing, Form, Paint, Primitive, Rgb, Segment, Style, Text};
+use crate::pause::Pause;
 
 /// Points per px. A page is 160 mm wide, as a Beamer frame in 16:9.
 const POINTS_PER_PX: f32 = 453.543 / SIZE.0 as f32;
@@ -38,7 +39,7 @@ struct Resources<'a> {
 impl Deck {
     /// Writes one page a slide. `fonts` are TrueType files, regular and bold, the preferred ones first. Also returns
     /// the characters that none of them has, which are drawn as boxes.
-    pub fn pdf(&self, fonts: &[&[u8]]) -> (Vec<u8>, String) {
+    pub async fn pdf(&self, fonts: &[&[u8]], pause: Pause<'_>) -> (Vec<u8>, String) {
         let fonts = fonts
             .iter()
             .filter_map(|&file| Some(Font { file, face: Face::parse(file, 0).ok()?, used: BTreeMap::new() }));
@@ -50,6 +51,7 @@ impl Deck {
         let [catalog, root, shared, info] = [(); 4].map(|()| next.bump());
         let mut pages = Vec::new();
         for slide in &self.slides {
+            pause(pages.len(), self.slides.len()).await;
             let (id, stream) = (next.bump(), next.bump());
             let content = resources.draw(&slide.drawing(self.theme));
             pdf.stream(stream, &compress_to_vec_zlib(&content, 6)).filter(Filter::FlateDecode);

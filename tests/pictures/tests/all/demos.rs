@@ -8,6 +8,7 @@ use lightcone_lectures::Lecture;
 use lightcone_lectures::deck::{Pace, SlideMaker, moments};
 use lightcone_protocols::all;
 use lightcone_sim::order::Key;
+use pollster::FutureExt;
 
 use crate::moves::{board, play, shapes};
 
@@ -21,7 +22,7 @@ fn lecture(text: &str) -> Lecture {
 }
 
 fn slides(text: &str) -> Vec<Slide> {
-    SlideMaker::new(all(), Theme::Light, None).item(&lecture(text).items[0], None).expect("slides")
+    SlideMaker::new(all(), Theme::Light, None).item(&lecture(text).items[0], None).block_on().expect("slides")
 }
 
 /// The deck of moves that are no demo, which has a slide for each outcome.
@@ -29,7 +30,7 @@ fn outcome_slides(text: &str) -> Vec<Slide> {
     let (document, run) = (from_moves(text, all()).unwrap(), play(text));
     let screen = Screen::of(&document.view, true).unwrap();
     let moments = moments(&*run, &screen, Pace::Highlights, Key::end_of(document.scenario.until));
-    SlideMaker::new(all(), Theme::Light, None).run("", &*run, &document, &screen, &moments)
+    SlideMaker::new(all(), Theme::Light, None).run("", &*run, &document, &screen, &moments).block_on()
 }
 
 fn svg(slide: &Slide) -> String {
@@ -96,7 +97,7 @@ fn votes_share_the_slide_on_which_they_arrive() {
 #[test]
 fn on_a_phone_a_deck_has_the_same_words_and_its_question_keeps_the_answer() {
     let maker = SlideMaker::new(all(), Theme::Light, None).for_phone();
-    let upright = maker.item(&lecture(TWO_LEADERS).items[0], None).expect("slides");
+    let upright = maker.item(&lecture(TWO_LEADERS).items[0], None).block_on().expect("slides");
     let words =
         |slides: &[Slide]| Vec::from_iter(slides.iter().map(|it| (it.title.clone(), it.text.clone())));
     assert_eq!(words(&upright), words(&slides(TWO_LEADERS)));
@@ -109,7 +110,7 @@ fn on_a_phone_a_deck_has_the_same_words_and_its_question_keeps_the_answer() {
 fn on_a_phone_a_figure_with_many_lanes_is_wider_than_the_screen() {
     const CROWDED: &str = "raft with 15 servers\ntitle: Fifteen servers\nA times out";
     let maker = SlideMaker::new(all(), Theme::Light, None).for_phone();
-    let on_phone = maker.item(&lecture(CROWDED).items[0], None).expect("slides");
+    let on_phone = maker.item(&lecture(CROWDED).items[0], None).block_on().expect("slides");
 
     let figure = on_phone[1].figure.as_ref().expect("a figure");
     assert!(on_phone[1].is_upright && figure.size.0 > 390.0, "{}", figure.size.0);

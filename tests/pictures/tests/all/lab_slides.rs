@@ -7,13 +7,14 @@ use lightcone_formats::slides::{Deck, Slide};
 use lightcone_labs::{catalog, read, sentences};
 use lightcone_lectures::deck::SlideMaker;
 use lightcone_protocols::all;
+use pollster::FutureExt;
 
 const HEAD: &str = "+++\nformat = 2\ntitle = 'Votes'\nchapter = 'Consensus'\nclaim = 'One leads.'\n\
     [scenario]\nprotocol = 'raft'\nuntil = '300ms'\n+++\n\n## First\n\n```look\nat = '210ms'\n```\n\n";
 
 fn deck(body: &str) -> Deck {
     let lab = Rc::new(read("votes", &format!("{HEAD}{body}"), all()).expect("a lab"));
-    let slides = SlideMaker::new(all(), Theme::Light, None).lab("votes", &lab).expect("slides");
+    let slides = SlideMaker::new(all(), Theme::Light, None).lab("votes", &lab).block_on().expect("slides");
     Deck::new("Votes", Theme::Light, slides)
 }
 
@@ -88,7 +89,7 @@ fn a_sentence_on_the_table_stands_below_the_table() {
 /// The slides with this title in a lab of the course.
 fn titled(id: &str, title: &str) -> Vec<Slide> {
     let lab = Rc::new(read(id, lightcone_labs::find(id).expect("a text"), all()).expect("a lab"));
-    let slides = SlideMaker::new(all(), Theme::Light, None).lab(id, &lab).expect("slides");
+    let slides = SlideMaker::new(all(), Theme::Light, None).lab(id, &lab).block_on().expect("slides");
     slides.into_iter().filter(|slide| slide.title == title).collect()
 }
 

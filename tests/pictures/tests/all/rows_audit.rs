@@ -13,6 +13,7 @@ use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use lightcone_story::Dice;
 use lightcone_test_data::sample;
+use pollster::FutureExt;
 
 use crate::moves::{end, play, shapes, words};
 use crate::rows::screen;
@@ -116,7 +117,8 @@ fn faults_of_deck(session: &dyn Session) -> Vec<String> {
     let Some(story) = screen.story(session) else { return Vec::new() };
     let moments = moments(session, &screen, Pace::Highlights, end(session));
     let document = Document::from(session.scenario().clone());
-    let slides = SlideMaker::new(all(), Theme::Light, None).run("", session, &document, &screen, &moments);
+    let slides =
+        SlideMaker::new(all(), Theme::Light, None).run("", session, &document, &screen, &moments).block_on();
     let full = slides.iter().filter(|slide| !slide.holds_figure());
     let mut faults: Vec<String> = full.map(|slide| format!("“{}” is too full", slide.title)).collect();
 

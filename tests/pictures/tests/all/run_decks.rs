@@ -11,6 +11,7 @@ use lightcone_sim::protocol::pictures::Form;
 use lightcone_sim::trace::EventKind;
 use lightcone_sim::{Ns, Scenario, Session};
 use lightcone_test_data::sample_step;
+use pollster::FutureExt;
 
 fn story_screen() -> Screen {
     let mut screen = Screen::of(&Default::default(), true).expect("a view");
@@ -24,7 +25,9 @@ fn end(run: &dyn Session) -> Key {
 
 fn slides(run: &dyn Session, moments: &[Key]) -> Vec<Slide> {
     let document = Document::from(run.scenario().clone());
-    SlideMaker::new(all(), Theme::Light, None).run("A run", run, &document, &story_screen(), moments)
+    SlideMaker::new(all(), Theme::Light, None)
+        .run("A run", run, &document, &story_screen(), moments)
+        .block_on()
 }
 
 fn assert_no_remark(slide: &Slide) {

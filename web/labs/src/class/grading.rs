@@ -51,7 +51,15 @@ pub(crate) fn Grading(props: &Props) -> Html {
         let cells = grader.items.iter().zip(&row.cells).enumerate().map(|(column, (item, marked))| {
             let chosen = chosen.setter();
             let score = (grader.assignment.version > 1).then_some(&scores[column]);
-            cell(&name, item, marked, score, Callback::from(move |_| chosen.set(Some((index, column)))))
+            let address = table.addresses[index][column].clone();
+            cell(
+                &name,
+                item,
+                marked,
+                score,
+                address,
+                Callback::from(move |_| chosen.set(Some((index, column)))),
+            )
         });
         html! { <tr><th scope="row" title={row.file.clone()}>{ &name }</th><td>{ earned.to_string() }</td>{ for cells }</tr> }
     };
@@ -93,7 +101,14 @@ fn progress(done: f64, all: usize, words: &str) -> Html {
 }
 
 /// Renders one mark, as points if it has a score. Links open in a new tab, so that the table is not lost.
-fn cell(name: &str, item: &Item, cell: &Cell, score: Option<&Score>, onclick: Callback<MouseEvent>) -> Html {
+fn cell(
+    name: &str,
+    item: &Item,
+    cell: &Cell,
+    score: Option<&Score>,
+    address: Option<AttrValue>,
+    onclick: Callback<MouseEvent>,
+) -> Html {
     let (class, sign, words) = match &cell.mark {
         Mark::Right => ("right", "✓", "right".to_owned()),
         Mark::Wrong(answer) if score.is_some_and(|score| score.earned > Points::default()) => {
@@ -107,24 +122,32 @@ fn cell(name: &str, item: &Item, cell: &Cell, score: Option<&Score>, onclick: Ca
     let label = AttrValue::from(format!("{name}, {}: {points}{words}", item.id));
 
     let parts = score.map_or(&[][..], |score| &score.parts);
+    match address.filter(|_| parts.is_empty()) {
+        Some(href) => {
+            html! { <td {class}><a {href} target="_blank" title={&label} aria-label={&label}>{ sign }</a></td> }
+        }
+        None => {
+            let signs = parts.iter().map(|part| part_sign(part.report.has_failed()));
+            html! { <td {class}><button type="button" title={&label} aria-label={&label} {onclick}>{ sign }{ for signs }</button></td> }
+        }
+    }
+}
+
+/// The address of a student's run, or else that of the item. `None` for an exercise, which has no run.
+pub(super) fn address(item: &Item, cell: &Cell) -> Option<AttrValue> {
     let run = cell.run.as_deref().cloned();
-    let href = match &item.subject {
+    let address = match &item.subject {
         Subject::Question(id, step) | Subject::Task(id, step) => {
             let place = Place::Lab { id: id.clone(), step: *step };
             run.map_or_else(|| place.fragment(), |run| place.with_run(&stage::whole(run)))
         }
-        Subject::Program(name) if parts.is_empty() => {
-            run.map_or_else(|| format!("#{PROGRAM}{name}"), super::program::address)
-        }
+        Subject::Program(name) => run.map_or_else(|| format!("#{PROGRAM}{name}"), super::program::address),
         Subject::Puzzle(name) => {
             run.map_or_else(|| format!("#{}/{name}", puzzle::ROUTE), super::program::address)
         }
-        Subject::Program(_) | Subject::Exercise(_) => {
-            let signs = parts.iter().map(|part| part_sign(part.report.has_failed()));
-            return html! { <td {class}><button type="button" title={&label} aria-label={&label} {onclick}>{ sign }{ for signs }</button></td> };
-        }
+        Subject::Exercise(_) => return None,
     };
-    html! { <td {class}><a {href} target="_blank" title={&label} aria-label={&label}>{ sign }</a></td> }
+    Some(address.into())
 }
 
 fn part_sign(has_failed: bool) -> Html {

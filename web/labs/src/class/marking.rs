@@ -5,16 +5,19 @@ use std::rc::Rc;
 
 use lightcone_exercises::program::Check;
 use lightcone_exercises::{Grader, Grades, Row, Score, Upload};
-use lightcone_web::base::workers::{self, Slices};
+use lightcone_web::base::{task, workers};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
+use super::grading::address;
 use super::homework::Shared;
 
 pub struct Table {
     pub grades: Grades,
     /// Indexed first by the row in `grades`, then by the assignment's item.
     pub scores: Vec<Vec<Score>>,
+    /// Like `scores`. Packing a run into its address takes too long for each render.
+    pub addresses: Vec<Vec<Option<AttrValue>>>,
     pub undecided: Vec<String>,
 }
 
@@ -40,9 +43,9 @@ pub(crate) fn use_marking(grader: &Shared<Grader>, files: &[Shared<Upload>]) -> 
     use_effect_with((grader.clone(), files.to_vec()), move |input| {
         let (grader, files) = input.clone();
         let is_wanted = Rc::new(Cell::new(true));
-        let mut job = Job { state: setter, is_wanted: is_wanted.clone(), slices: Slices::default() };
+        let job = Job { state: setter, is_wanted: is_wanted.clone() };
         spawn_local(async move {
-            if let Some(table) = grade(&grader, &files, &mut job).await {
+            if let Some(table) = grade(&grader, &files, &job).await {
                 job.state.set(State::Done(Rc::new(table)));
             }
         });
@@ -54,18 +57,17 @@ pub(crate) fn use_marking(grader: &Shared<Grader>, files: &[Shared<Upload>]) -> 
 struct Job {
     state: UseStateSetter<State>,
     is_wanted: Rc<Cell<bool>>,
-    slices: Slices,
 }
 
 impl Job {
     /// Shows the progress and yields, if the slice is over. Returns `None` once the result is not wanted.
-    async fn pause(&mut self, progress: impl FnOnce() -> State) -> Option<()> {
-        self.slices.pause(|| self.state.set(progress())).await;
+    async fn pause(&self, progress: impl FnOnce() -> State) -> Option<()> {
+        task::pause(|| self.state.set(progress())).await;
         self.is_wanted.get().then_some(())
     }
 }
 
-async fn grade(grader: &Grader, files: &[Shared<Upload>], job: &mut Job) -> Option<Table> {
+async fn grade(grader: &Grader, files: &[Shared<Upload>], job: &Job) -> Option<Table> {
     let mut grades = Grades::default();
     for (index, file) in files.iter().enumerate() {
         job.pause(|| State::at_file(index)).await?;
@@ -74,11 +76,13 @@ async fn grade(grader: &Grader, files: &[Shared<Upload>], job: &mut Job) -> Opti
     }
 
     let mut scores = Vec::new();
-    for Row { work, .. } in &grades.rows {
+    let mut addresses = Vec::new();
+    for Row { work, cells, .. } in &grades.rows {
         job.pause(|| State::at_file(files.len())).await?;
         scores.push(grader.items.iter().map(|item| grader.score(item, work)).collect());
+        addresses.push(grader.items.iter().zip(cells).map(|(item, cell)| address(item, cell)).collect());
     }
-    Some(Table { undecided: grader.undecided(&grades), grades, scores })
+    Some(Table { undecided: grader.undecided(&grades), grades, scores, addresses })
 }
 
 async fn check_programs(grader: &Grader, file: &Upload, index: usize, job: &Job) -> Option<()> {

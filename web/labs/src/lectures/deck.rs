@@ -5,6 +5,7 @@ use std::rc::Rc;
 use lightcone_lectures::{Beat, Item, Lecture};
 use lightcone_protocols::{chunk, find};
 use lightcone_sim::{ProtocolEntry, recorded};
+use lightcone_web::base::task;
 use lightcone_web::state::code;
 
 use crate::base::course::{self, LoadedLab, describe_refusal};
@@ -27,6 +28,8 @@ pub async fn load(lecture: &Lecture) -> Vec<Beat> {
 
 /// Fetches an item's code, and its lab if it names one.
 pub async fn fetch(item: &Item) -> Result<Option<LoadedLab>, String> {
+    // Reading a demo plays its moves.
+    task::pause(|| ()).await;
     if let Item::Lab { lab, .. } = item {
         return course::fetch(&Rc::from(lab.id.as_str()))
             .await

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use gloo::file::Blob;
-use gloo::timers::future::TimeoutFuture;
 use lightcone_formats::link::public::Withheld;
 use lightcone_lectures::handout::{self, Page};
 use lightcone_lectures::{Item, Lecture};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::Sign;
 use lightcone_web::base::parts::button::Button;
+use lightcone_web::base::task::Task;
 use lightcone_web::sandbox::top::share::lecture::for_students;
 use lightcone_web::sandbox::top::share::link::copy;
 use lightcone_web::sandbox::top::share::names::file_stem;
@@ -84,12 +84,13 @@ fn use_students_copy(lecture: &Rc<Lecture>, status: UseStateSetter<String>) -> O
     let set = copied.setter();
     use_effect_with(lecture.clone(), move |lecture| {
         let lecture = lecture.clone();
-        spawn_local(async move {
+        let task = Task::spawn(async move {
             match for_students(&lecture).await {
                 Ok(public) => set.set(Some((lecture, Rc::new(public)))),
                 Err(why) => status.set(format!("The link could not be made: {why}.")),
             }
         });
+        move || drop(task)
     });
     (*copied).clone().filter(|(own, _)| own == lecture).map(|(_, public)| public)
 }
@@ -117,8 +118,6 @@ async fn save_handout(lecture: &Lecture, status: &UseStateSetter<String>) -> Res
     let mut pages = vec![Page::title(&lecture.title)];
     for (index, item) in lecture.items.iter().enumerate() {
         status.set(format!("Drawing item {} of {}…", index + 1, lecture.items.len()));
-        // Yield so that the browser paints the status.
-        TimeoutFuture::new(20).await;
         let failed = |why: String| format!("Item {} could not be drawn: {why}", index + 1);
         let known = deck::fetch(item).await.map_err(failed)?;
         pages.extend(

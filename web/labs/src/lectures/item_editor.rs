@@ -11,12 +11,12 @@ use lightcone_web::base::hooks::latest::use_latest;
 use lightcone_web::base::icons::Sign;
 use lightcone_web::base::parts::button::Button;
 use lightcone_web::base::parts::pick_list::PickList;
+use lightcone_web::base::task::Task;
 use lightcone_web::base::{dom, style};
 use lightcone_web::routes::lab::place::Place;
 use lightcone_web::sandbox::parts::lines::Lines;
 use lightcone_web::sandbox::{moves, sketch};
 use lightcone_web::state::preferences::use_dark;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::deck::{fetch, registry};
@@ -78,17 +78,12 @@ async fn play(item: Item) -> Played {
 #[component]
 pub fn ItemEditor(Props { item, index, edit }: &Props) -> Html {
     let played = use_reducer(Played::default);
-    let latest = use_latest(item.clone());
     use_effect_with(item.clone(), {
         let played = played.dispatcher();
         move |item| {
             let item = item.clone();
-            spawn_local(async move {
-                let result = play(item.clone()).await;
-                if *latest.borrow() == item {
-                    played.dispatch(result);
-                }
-            });
+            let task = Task::spawn(async move { played.dispatch(play(item).await) });
+            move || drop(task)
         }
     });
 

@@ -7,10 +7,10 @@ use gloo::utils::window;
 use lightcone_lectures::{Beat, Lecture};
 use lightcone_web::base::dom;
 use lightcone_web::base::store::Store;
+use lightcone_web::base::task::Task;
 use lightcone_web::player::Player;
 use lightcone_web::state::lecture::{Lecture as Audience, PlayerCommand};
 use lightcone_web::state::storage;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{Spot, deck, go, href, parse, spot_text};
@@ -30,7 +30,8 @@ pub fn Loading(props: &Props) -> Html {
     let beats = use_state_eq(|| None);
     use_effect_with((props.lecture.clone(), beats.setter()), |given| {
         let (lecture, set) = given.clone();
-        spawn_local(async move { set.set(Some(Store::new(deck::load(&lecture).await))) });
+        let task = Task::spawn(async move { set.set(Some(Store::new(deck::load(&lecture).await))) });
+        move || drop(task)
     });
     match (*beats).clone() {
         Some(beats) => html! { <Presentation address={props.address.clone()} {beats} /> },

@@ -4,7 +4,7 @@ use lightcone_lectures::{Item, TextSlide};
 use lightcone_web::base::dom;
 use lightcone_web::base::icons::Sign;
 use lightcone_web::base::parts::button::Button;
-use wasm_bindgen_futures::spawn_local;
+use lightcone_web::base::task::{self, Task};
 use yew::prelude::*;
 
 use super::deck::{fetch, registry};
@@ -117,11 +117,13 @@ fn use_mistake(item: &Item) -> Option<usize> {
     let set = found.setter();
     use_effect_with(item.clone(), |item| {
         let item = item.clone();
-        spawn_local(async move {
+        let task = Task::spawn(async move {
             if item.text().is_some() && fetch(&item).await.is_ok() {
+                task::pause(|| ()).await;
                 set.set(item.mistake(&registry()).map(|mistake| (item, mistake.line)));
             }
         });
+        move || drop(task)
     });
     found.as_ref().filter(|(own, _)| own == item).map(|&(_, line)| line)
 }

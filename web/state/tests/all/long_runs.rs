@@ -42,3 +42,17 @@ fn edits_during_a_computation_add_up_and_can_be_undone() {
     wait(&mut reader);
     assert!(reader.script().is_empty() && !reader.is_down(C));
 }
+
+#[test]
+fn a_run_that_an_export_reads_goes_on_afterwards() {
+    let mut reader = long_run();
+    let run = reader.doc.run.clone();
+    let export = run.session();
+    let events = run.events();
+    reader.press(DocumentAction::Continue);
+    assert_eq!(reader.doc.under_way(), Some(events));
+
+    drop(export);
+    wait(&mut reader);
+    assert!(reader.doc.run.is_done() && run.events() > events);
+}

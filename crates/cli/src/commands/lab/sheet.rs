@@ -11,6 +11,7 @@ use lightcone_lectures::deck::SlideMaker;
 use lightcone_lectures::step_text;
 use lightcone_raster::Painter;
 use lightcone_sim::ProtocolEntry;
+use pollster::FutureExt;
 
 use super::{figures, open};
 use crate::Streams;
@@ -60,7 +61,7 @@ pub(super) fn write(
 
 /// Returns the sheet as SVG. `numbers` count from 1. Without any, it has every step.
 fn draw(lab: &Rc<Lab>, registry: &[ProtocolEntry], numbers: &[usize]) -> Result<String, String> {
-    let slides = SlideMaker::new(registry, Theme::Light, None).lab("", lab)?;
+    let slides = SlideMaker::new(registry, Theme::Light, None).lab("", lab).block_on()?;
     let mut sheet = Sheet::default();
     for (index, step) in lab.steps.iter().enumerate() {
         let number = index + 1;

@@ -18,9 +18,10 @@ const MAX_PARTS: usize = 4;
 
 impl SlideMaker<'_> {
     /// Returns the slides of each draft: one, unless its scene continues on further slides.
-    pub(super) fn draw(&self, run: &dyn Session, drafts: &[Draft]) -> Vec<Vec<Slide>> {
+    pub(super) async fn draw(&self, run: &dyn Session, drafts: &[Draft]) -> Vec<Vec<Slide>> {
         let mut slides = Vec::new();
         while slides.len() < drafts.len() {
+            (self.pause)(slides.len(), drafts.len()).await;
             slides.extend(next_picture(run, &drafts[slides.len()..], self.theme));
         }
 

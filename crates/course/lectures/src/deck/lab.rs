@@ -22,7 +22,7 @@ use crate::{Beat, LabBeat};
 
 impl SlideMaker<'_> {
     /// The slides of a lab's beats. They begin with the lab's opening paragraphs, which set up its first run.
-    pub(super) fn lab_beats(&self, beats: &[Beat]) -> Result<Vec<Slide>, String> {
+    pub(super) async fn lab_beats(&self, beats: &[Beat]) -> Result<Vec<Slide>, String> {
         let beats: Vec<_> = beats.iter().filter_map(|beat| Some((beat, beat.in_lab()?))).collect();
         let Some((_, LabBeat { lab, .. })) = beats.first() else { return Ok(Vec::new()) };
         let scenes = Scenes::new(lab, self.registry);
@@ -42,12 +42,15 @@ impl SlideMaker<'_> {
                 let advice = "It needs a `solution`, and a `because` that explains it.";
                 slides[0].skipped.push(format!("Left out: the task in {name}. {advice}"));
             }
-            slides.extend(self.step(own, &scenes).map_err(|why| format!("step {}: {why}", beat.step + 1))?);
+
+            let pause = |_, _| (self.pause)(beat.step, lab.steps.len());
+            let more = self.pausing(&pause).step(own, &scenes).await;
+            slides.extend(more.map_err(|why| format!("step {}: {why}", beat.step + 1))?);
         }
         Ok(slides)
     }
 
-    fn step(&self, beats: &[(&Beat, &LabBeat)], scenes: &Scenes<'_>) -> Result<Vec<Slide>, String> {
+    async fn step(&self, beats: &[(&Beat, &LabBeat)], scenes: &Scenes<'_>) -> Result<Vec<Slide>, String> {
         let (first, LabBeat { lab, step: index, .. }) = beats[0];
         let step = &lab.steps[*index];
         let mut blank = Slide::new(&unmarked(&step.title), Vec::new());
@@ -66,7 +69,7 @@ impl SlideMaker<'_> {
         let mut drawn = Vec::new();
         for same in shown.chunk_by(|one, next| one.2.run.scenario() == next.2.run.scenario()) {
             let drafts = same.iter().map(|(beat, of, scene)| self.draft(blank.clone(), beat, of, scene));
-            drawn.extend(self.draw(&*same[0].2.run, &drafts.collect::<Result<Vec<_>, _>>()?));
+            drawn.extend(self.draw(&*same[0].2.run, &drafts.collect::<Result<Vec<_>, _>>()?).await);
         }
 
         let mut slides = Vec::new();

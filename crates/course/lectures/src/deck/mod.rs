@@ -21,6 +21,7 @@ use std::rc::Rc;
 use lightcone_diagram::Theme;
 use lightcone_formats::link::public::{self, Withheld};
 use lightcone_formats::link::{self, Document};
+use lightcone_formats::pause::{NO_PAUSE, Pause};
 use lightcone_formats::slides::Slide;
 use lightcone_labs::{Claim, Lab};
 use lightcone_sim::order::Key;
@@ -42,6 +43,7 @@ pub struct SlideMaker<'a> {
     theme: Theme,
     links: Links<'a>,
     is_for_phone: bool,
+    pause: Pause<'a>,
 }
 
 /// The target of the slides' links.
@@ -62,6 +64,7 @@ impl<'a> SlideMaker<'a> {
             theme,
             links: address.map_or(Links::None, Links::Published),
             is_for_phone: false,
+            pause: NO_PAUSE,
         }
     }
 
@@ -70,25 +73,29 @@ impl<'a> SlideMaker<'a> {
         SlideMaker { links: Links::SamePage, ..SlideMaker::new(registry, theme, None) }
     }
 
+    pub fn pausing(self, pause: Pause<'a>) -> SlideMaker<'a> {
+        SlideMaker { pause, ..self }
+    }
+
     /// If the item names a lab, the caller reads that lab and passes it in.
-    pub fn item(&self, item: &Item, lab: Option<Rc<Lab>>) -> Result<Vec<Slide>, String> {
+    pub async fn item(&self, item: &Item, lab: Option<Rc<Lab>>) -> Result<Vec<Slide>, String> {
         let beats = item.beats(lab, self.registry)?;
         match beats.first().map(|first| &first.content) {
             Some(Content::Words(slide)) => Ok(vec![slide.for_deck()]),
-            Some(Content::Story(story)) => self.story(&item.label(), story),
-            _ => self.lab_beats(&beats),
+            Some(Content::Story(story)) => self.story(&item.label(), story).await,
+            _ => self.lab_beats(&beats).await,
         }
     }
 
-    pub fn lab(&self, id: &str, lab: &Rc<Lab>) -> Result<Vec<Slide>, String> {
-        self.lab_beats(&Beat::of_lab(id, lab, 0..lab.steps.len()))
+    pub async fn lab(&self, id: &str, lab: &Rc<Lab>) -> Result<Vec<Slide>, String> {
+        self.lab_beats(&Beat::of_lab(id, lab, 0..lab.steps.len())).await
     }
 
     /// Returns a failing claim for each gap in the evidence on a lab's slides.
-    pub fn check(&self, lab: &Rc<Lab>) -> Vec<Claim> {
+    pub async fn check(&self, lab: &Rc<Lab>) -> Vec<Claim> {
         let mut claims = Vec::new();
         for (index, step) in lab.steps.iter().enumerate() {
-            let gaps = match self.lab_beats(&Beat::of_lab("", lab, index..index + 1)) {
+            let gaps = match self.lab_beats(&Beat::of_lab("", lab, index..index + 1)).await {
                 Ok(slides) => slides.into_iter().flat_map(|slide| slide.gaps).collect(),
                 Err(why) => vec![why],
             };

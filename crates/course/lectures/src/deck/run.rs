@@ -15,7 +15,7 @@ use lightcone_sim::story::Story as RunStory;
 
 use super::draft::{Draft, narrowed};
 use super::fit::{Group, has_too_many_lanes, overfull};
-use super::{SlideMaker, outcomes, remarks, rows, words};
+use super::{SlideMaker, outcomes, remarks, words};
 use crate::story::with_view;
 use crate::{Stop, Story};
 
@@ -89,7 +89,7 @@ fn only_sends(run: &dyn Session, now: Key) -> bool {
 impl SlideMaker<'_> {
     /// Makes a slide for each moment, up to [`MAX_SLIDES`]. `label` names the run at the foot of each. A demo also gets a slide for
     /// its title.
-    pub fn run(
+    pub async fn run(
         &self,
         label: &str,
         run: &dyn Session,
@@ -142,23 +142,25 @@ impl SlideMaker<'_> {
             slides.push(remarks::title_slide(narration, label));
             remarks::add_to(&mut drafts, narration, Key::before((from, 0))..=end, draft);
         }
-        slides.extend(match &story {
+        match &story {
             None if let Some(narration) =
                 narration.filter(|it| it.stops.iter().any(|stop| stop.view.is_some())) =>
             {
-                drafts
-                    .into_iter()
-                    .flat_map(|draft| self.step_of_sketch(run, &narration, document, draft))
-                    .collect()
+                let count = drafts.len();
+                for (done, draft) in drafts.into_iter().enumerate() {
+                    let pause = |_, _| (self.pause)(done, count);
+                    slides
+                        .extend(self.pausing(&pause).step_of_sketch(run, &narration, document, draft).await);
+                }
             }
-            Some(story) => self.episodes(run, story, screen, drafts),
-            None => self.all_messages(run, screen, drafts),
-        });
+            Some(story) => slides.extend(self.episodes(run, story, screen, drafts).await),
+            None => slides.extend(self.all_messages(run, screen, drafts).await),
+        }
         slides
     }
 
     /// The steps of a sketch differ in their views, so each is drawn by itself.
-    fn step_of_sketch(
+    async fn step_of_sketch(
         &self,
         run: &dyn Session,
         narration: &Narration,
@@ -173,10 +175,10 @@ impl SlideMaker<'_> {
             draft.tells_last_event &= own.question != Some(Question::Clocks);
         }
         let screen = draft.screen.clone();
-        self.all_messages(run, &screen, vec![draft])
+        self.all_messages(run, &screen, vec![draft]).await
     }
 
-    fn episodes(
+    async fn episodes(
         &self,
         run: &dyn Session,
         story: &RunStory,
@@ -184,23 +186,24 @@ impl SlideMaker<'_> {
         drafts: Vec<Draft>,
     ) -> Vec<Slide> {
         if self.is_for_phone {
-            return rows::upright_slides(run, story, screen, &drafts, self.theme);
+            return self.upright_rows(run, story, screen, &drafts).await;
         }
         if has_too_many_lanes(run, screen, &[]) {
-            return self.all_messages(run, screen, drafts);
+            return self.all_messages(run, screen, drafts).await;
         }
-        let mut slides = rows::slides(run, story, screen, &drafts, self.theme);
+        let mut slides = self.rows(run, story, screen, &drafts).await;
 
         if overfull(&slides) > 0 && screen.aside(run).is_some() {
             let mut alone = screen.clone();
             alone.shows_aside = false;
-            slides = rows::slides(run, story, &alone, &drafts, self.theme);
+            slides = self.rows(run, story, &alone, &drafts).await;
         }
 
         // A story's picture shows every lane. If a slide cannot hold that, try the diagram of all messages for it,
         // which can hide idle lanes.
         if overfull(&slides) > 0 {
-            for (slide, scene) in slides.iter_mut().zip(self.all_messages(run, screen, drafts.clone())) {
+            for (slide, scene) in slides.iter_mut().zip(self.all_messages(run, screen, drafts.clone()).await)
+            {
                 if !slide.holds_figure() && scene.holds_figure() {
                     *slide = scene;
                 }
@@ -209,11 +212,12 @@ impl SlideMaker<'_> {
         slides
     }
 
-    fn all_messages(&self, run: &dyn Session, screen: &Screen, mut drafts: Vec<Draft>) -> Vec<Slide> {
+    async fn all_messages(&self, run: &dyn Session, screen: &Screen, mut drafts: Vec<Draft>) -> Vec<Slide> {
         // For a sketch or a focus that the author chose, use one layout for all slides, if that fits.
         let view = &screen.picture.view;
         let is_sketch = run.trace().is_sketch();
         if is_sketch || view.focus.is_some() {
+            (self.pause)(0, drafts.len()).await;
             let mut slides = Group { run, theme: self.theme, drafts: &drafts, screen }.slides();
             if overfull(&slides) == 0 {
                 self.turn_upright(run, &drafts, &mut slides);
@@ -237,17 +241,17 @@ impl SlideMaker<'_> {
             let last = run.trace().last_event(draft.now).filter(|_| view.focus.is_none());
             draft.message = last.and_then(|id| run.trace().received_at(id).next());
         }
-        self.draw(run, &drafts).into_iter().flatten().collect()
+        self.draw(run, &drafts).await.into_iter().flatten().collect()
     }
 
     /// A slide for each step of a lecture's item. A start at which nothing has happened gets none.
-    pub(super) fn story(&self, label: &str, story: &Story) -> Result<Vec<Slide>, String> {
+    pub(super) async fn story(&self, label: &str, story: &Story) -> Result<Vec<Slide>, String> {
         let (run, first) = (&*story.run, &story.stops[0]);
         let screen = Screen::of(&first.document.view, true).map_err(|bad| bad.to_string())?;
         let is_blank =
             run.scenario().narration().is_some() || screen.shows_story && words::is_start(run, first.at());
         let skipped = usize::from(is_blank && story.stops.len() > 1);
         let moments: Vec<Key> = story.stops[skipped..].iter().map(Stop::at).collect();
-        Ok(self.run(label, run, &first.document, &screen, &moments))
+        Ok(self.run(label, run, &first.document, &screen, &moments).await)
     }
 }

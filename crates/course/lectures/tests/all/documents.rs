@@ -6,6 +6,7 @@ use lightcone_formats::slides::{Marker, Paragraph};
 use lightcone_lectures::deck::SlideMaker;
 use lightcone_lectures::{Item, Lecture, TextSlide, handout, named_demo};
 use lightcone_protocols::all;
+use pollster::FutureExt;
 
 use crate::lecture;
 
@@ -106,7 +107,7 @@ fn a_slide_has_its_bullets_emphasis_and_code_in_every_form() {
     assert!(pdf.contains(">overlap<") && pdf.contains(">•<") && !pdf.contains('*'));
     assert!(!html.contains("Draw it") && !pdf.contains("Draw it"));
 
-    let slides = SlideMaker::new(all(), Theme::Light, None).item(item, None).unwrap();
+    let slides = SlideMaker::new(all(), Theme::Light, None).item(item, None).block_on().unwrap();
     assert_eq!((slides[0].title.as_str(), &slides[0].notes[..]), ("Quorums", &["Draw it.".to_owned()][..]));
     assert_eq!(slides[0].prose, read.paragraphs);
 }

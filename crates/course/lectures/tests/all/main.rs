@@ -8,6 +8,7 @@ use lightcone_lectures::deck::SlideMaker;
 use lightcone_lectures::handout::{self, Page};
 use lightcone_lectures::{Beat, Item, LabBeat, Lecture, course, is_lecture};
 use lightcone_protocols::all;
+use pollster::FutureExt;
 
 fn example() -> &'static str {
     let manual = include_str!("../../../../../docs/reference/teaching.md");
@@ -253,7 +254,8 @@ fn slides_and_handouts_keep_the_task_and_the_story_without_the_directions() {
     let item = Item::Lab { lab: summary, steps: 0..lab.steps.len() };
 
     let pages = handout::pages(&item, Some(&lab), all()).expect("a handout");
-    let slides = SlideMaker::new(all(), Theme::Light, None).item(&item, Some(lab.clone())).expect("slides");
+    let slides =
+        SlideMaker::new(all(), Theme::Light, None).item(&item, Some(lab.clone())).block_on().expect("slides");
     let printed: Vec<_> = pages.into_iter().flat_map(|page| page.text).collect();
     let shown: Vec<_> =
         slides.into_iter().flat_map(|it| [vec![it.title], it.text, it.notes].concat()).collect();

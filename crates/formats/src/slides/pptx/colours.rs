@@ -4,6 +4,7 @@
 //! template's accents lack, and importers misread the transforms that would derive them from the theme. So a line or a
 //! text gets a middle luminance, which stands out from white and from black. A wash, such as a bar's, is translucent.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use lightcone_diagram::{Theme, css};
@@ -21,34 +22,27 @@ const MIN_WASH_OPACITY: f64 = 0.15;
 /// The most by which a channel of a wash's colour lies below the light ground's.
 const MAX_WASH_DEPTH: f64 = 170.0;
 
-struct Palette {
-    light: StyleSheet,
-    dark: StyleSheet,
-}
+/// Each colour's light and dark values, by its name.
+struct Palette(BTreeMap<String, [Rgb; 2]>);
 
-static PALETTE: LazyLock<Palette> = LazyLock::new(|| Palette {
-    light: StyleSheet::new(&css(Theme::Light)),
-    dark: StyleSheet::new(&css(Theme::Dark)),
+static PALETTE: LazyLock<Palette> = LazyLock::new(|| {
+    let sheets = [Theme::Light, Theme::Dark].map(|theme| StyleSheet::new(&css(theme)));
+    let pair = |name: &str| (name.to_owned(), sheets.each_ref().map(|sheet| sheet.colour(name)));
+    Palette(sheets[0].colour_names().map(pair).collect())
 });
 
 impl Palette {
-    /// A colour's light and dark values.
-    fn pair(&self, name: &str) -> [Rgb; 2] {
-        [self.light.colour(name), self.dark.colour(name)]
-    }
-
     /// The theme's name for ink or ground.
     fn scheme_name(&self, colour: Rgb) -> Option<&'static str> {
         let names = [("tx1", "ink"), ("bg1", "ground")];
-        names.into_iter().find(|(_, ours)| self.pair(ours).contains(&colour)).map(|(name, _)| name)
+        names.into_iter().find(|(_, ours)| self.0[*ours].contains(&colour)).map(|(name, _)| name)
     }
 
     /// The paint that stands for a colour on any ground. `None` if the colour is in neither palette.
     fn for_any_ground(&self, colour: Rgb) -> Option<Paint> {
-        let name = self.light.colour_names().find(|name| self.pair(name).contains(&colour))?;
-        let [light, dark] = self.pair(name);
+        let (name, &[light, dark]) = self.0.iter().find(|(_, pair)| pair.contains(&colour))?;
         if luminance(dark) < luminance(light) {
-            return Some(translucent(light, self.light.colour("ground")));
+            return Some(translucent(light, self.0["ground"][0]));
         }
 
         // The hues for texts are `t0` to `t7`.
@@ -106,5 +100,5 @@ pub(super) fn colour(paint: Paint) -> String {
 }
 
 pub(super) fn alarm() -> Paint {
-    Paint { colour: PALETTE.light.colour("alarm"), opacity: 1.0 }
+    Paint { colour: PALETTE.0["alarm"][0], opacity: 1.0 }
 }

@@ -13,6 +13,7 @@ use lightcone_diagram::escape_markup;
 
 use self::shapes::{ShapeTree, emu};
 use super::{Deck, SIZE, Slide};
+use crate::pause::Pause;
 use crate::zip::Archive;
 
 const PACKAGE: &str = "http://schemas.openxmlformats.org/package/2006";
@@ -123,7 +124,7 @@ impl Package {
         self.add_numbered("notesSlide", number, notes, &[to("notesMaster", 1), to("slide", number)]);
     }
 
-    fn finish(self) -> Result<Vec<u8>, Box<dyn Error>> {
+    async fn finish(self, pause: Pause<'_>) -> Result<Vec<u8>, Box<dyn Error>> {
         let types = format!(
             r#"<Types xmlns="{PACKAGE}/content-types">
 <Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>
@@ -131,9 +132,12 @@ impl Package {
             self.types
         );
         let mut archive = Archive::default();
-        for (path, xml) in [("[Content_Types].xml".to_owned(), types)].into_iter().chain(self.files) {
+        let files: Vec<_> =
+            [("[Content_Types].xml".to_owned(), types)].into_iter().chain(self.files).collect();
+        for (done, (path, xml)) in files.iter().enumerate() {
+            pause(done, files.len()).await;
             archive.add(
-                &path,
+                path,
                 &format!("<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n{xml}"),
             )?;
         }
@@ -143,7 +147,7 @@ impl Package {
 
 impl Deck {
     /// Writes a PowerPoint file with native shapes, real text and speaker's notes.
-    pub fn pptx(&self) -> Result<Vec<u8>, String> {
+    pub async fn pptx(&self, pause: Pause<'_>) -> Result<Vec<u8>, String> {
         let mut package = Package::default();
         let (main, core) = ("ppt/presentation.xml", "docProps/core.xml");
         package.relate(
@@ -158,7 +162,12 @@ impl Deck {
         package.add(core, "package.core-properties", properties);
         package.add_presentation(self.slides.len());
         masters::add(&mut package, self.theme);
-        (1..).zip(&self.slides).for_each(|(number, slide)| package.add_slide(number, slide));
-        package.finish().map_err(|error| error.to_string())
+
+        // Compressing the slides is about as much work as writing them.
+        for (done, slide) in self.slides.iter().enumerate() {
+            pause(done, 2 * self.slides.len()).await;
+            package.add_slide(done + 1, slide);
+        }
+        package.finish(&|done, all| pause(all + done, 2 * all)).await.map_err(|error| error.to_string())
     }
 }

@@ -7,6 +7,7 @@ use lightcone_formats::slides::Slide;
 use lightcone_lectures::deck::{Pace, SlideMaker, moments};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
+use pollster::FutureExt;
 
 use crate::routes::embed::content::Content;
 use crate::routes::embed::frame::Opened;
@@ -27,7 +28,7 @@ pub fn slides(
     let maker = SlideMaker::within_page(&registry, theme);
     let maker = if is_phone { maker.for_phone() } else { maker };
     match &opened.content {
-        Content::Lab(id, lesson) => maker.lab(id, &lesson.lab),
+        Content::Lab(id, lesson) => maker.lab(id, &lesson.lab).block_on(),
         Content::Run(document) => of_run(maker, (**document).clone(), &opened.first.0, options),
     }
 }
@@ -67,5 +68,7 @@ fn of_run(
     screen.shows_states |= options.states;
 
     let title = run.scenario().params.get("title").and_then(|title| title.as_str()).unwrap_or(entry.title);
-    Ok(maker.run(title, &*run, &document, &screen, &moments(&*run, &screen, Pace::Highlights, end)))
+    Ok(maker
+        .run(title, &*run, &document, &screen, &moments(&*run, &screen, Pace::Highlights, end))
+        .block_on())
 }

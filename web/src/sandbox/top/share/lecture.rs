@@ -4,12 +4,14 @@
 use lightcone_lectures::{Item, Lecture};
 use lightcone_protocols::chunk::{self, NotFetched};
 
+use crate::base::task;
 use crate::state::code;
 use crate::state::storage::Store;
 
 /// The students' copy of a lecture. Fetches the code of its runs, which counts the par of a puzzle.
 pub async fn for_students(lecture: &Lecture) -> Result<Lecture, NotFetched> {
     for item in lecture.items.iter().filter(|item| matches!(item, Item::Demo { .. } | Item::Run { .. })) {
+        task::pause(|| ()).await;
         let registry = code::loaded();
         if let Some(scenario) = item.needs(&registry) {
             chunk::fetch(&scenario).await?;

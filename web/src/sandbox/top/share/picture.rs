@@ -4,7 +4,6 @@ use std::rc::{Rc, Weak};
 
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
-use gloo::timers::future::TimeoutFuture;
 use gloo::utils::document;
 use lightcone_diagram::Theme;
 use lightcone_formats::drawing::file::{with_attributes, without_ground};
@@ -30,6 +29,7 @@ use crate::base::dom;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::parts::pick_list::PickList;
+use crate::base::task::pause;
 use crate::sandbox::diagram::scroll::span_in_sight;
 use crate::state::actions::use_actions;
 use crate::state::picture;
@@ -40,8 +40,6 @@ use crate::state::shown::Plan;
 const MAX_DETAILED_EVENTS: usize = 3_000;
 /// PNG pixels per CSS px, for sharpness on projectors and in print.
 const PNG_PIXEL_RATIO: f64 = 2.0;
-/// The number of GIF frames drawn between yields to the browser.
-const AT_ONCE: usize = 4;
 /// Warn about a picture longer than this, which fits no screen or page.
 const STRIP_PX: f64 = 4_000.0;
 /// The limit on step pictures per export. More would take hundreds of megabytes.
@@ -424,8 +422,7 @@ impl Saving {
     ) -> Result<bool, JsValue> {
         let moments = self.laid.steps(&*self.run.session());
         for (index, &now) in moments.iter().enumerate() {
-            self.status.set(format!("Picture {} of {}…", index + 1, moments.len()));
-            TimeoutFuture::new(0).await;
+            pause(|| self.status.set(format!("Picture {} of {}…", index + 1, moments.len()))).await;
             if self.wanted.upgrade().is_none() {
                 return Ok(false);
             }
@@ -455,15 +452,15 @@ impl Saving {
         let (width, height) = frames.size();
         let mut draw = |now: Key| frames.draw(&self.laid.shapes(&*self.run.session(), now));
         // Build the palette from the last frame and a middle one, which has faint colours that the last frame lacks.
-        let (end, middle) = (draw(last)?, draw(half)?);
+        let end = draw(last)?;
+        pause(|| self.status.set("Choosing the colours…".to_owned())).await;
+        let middle = draw(half)?;
+        pause(|| ()).await;
         let text = |error: &dyn std::fmt::Display| JsValue::from(error.to_string());
         let mut film = Film::new(width, height, FRAMES_PER_S, &[&end[..], &middle].concat())
             .map_err(|error| text(&error))?;
         for (index, &now) in moments.iter().enumerate().take(moments.len() - 1) {
-            if index.is_multiple_of(AT_ONCE) {
-                self.status.set(format!("Frame {} of {}…", index + 1, moments.len()));
-                TimeoutFuture::new(0).await;
-            }
+            pause(|| self.status.set(format!("Frame {} of {}…", index + 1, moments.len()))).await;
             if self.wanted.upgrade().is_none() {
                 return Ok(());
             }

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use futures_util::future::LocalBoxFuture;
 use gloo::file::Blob;
-use gloo::timers::future::TimeoutFuture;
 use gloo::utils::window;
 use lightcone_diagram::Theme;
 use lightcone_formats::link::Document;
@@ -16,7 +15,6 @@ use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_lectures::{Item, Lecture};
 use lightcone_sim::ProtocolEntry;
 use lightcone_sim::order::Key;
-use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use super::ShareProps;
@@ -25,13 +23,13 @@ use super::names::{self, file_stem};
 use super::picture::{chosen, list};
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
+use crate::base::task::{self, Task};
 use crate::base::{dom, lazy};
 use crate::state::code;
 use crate::state::doc::OpenDocument;
 use crate::state::run::Run;
 
-/// The longest run, in events, that can become slides. Each slide lays out the whole run, so a longer run would block
-/// the page for too long.
+/// The longest run, in events, that can become slides. A slide's layout reads the whole run, and blocks the page meanwhile.
 pub const MAX_EVENTS: usize = 50_000;
 const NOT_LOADED: &str = "The writer could not be loaded: a download failed. Try again.";
 const PACES: [(Pace, &str, &str); 2] =
@@ -62,6 +60,7 @@ struct Job {
     theme: Theme,
     is_pdf: bool,
     status: UseStateSetter<String>,
+    percent: UseStateSetter<usize>,
     latex: UseStateSetter<String>,
 }
 
@@ -70,7 +69,10 @@ lazy::chunk! {
 }
 
 lazy::chunk! {
-    static PDF: slides_as_pdf(Deck) -> (Vec<u8>, String) = |deck| deck.pdf(lightcone_raster::FONTS);
+    static PDF: slides_as_pdf((Job, Rc<Deck>)) -> LocalBoxFuture<'static, (Vec<u8>, String)> = |both| {
+        let (job, deck) = both.clone();
+        Box::pin(async move { deck.pdf(lightcone_raster::FONTS, &|done, all| job.pause(done, all)).await })
+    };
 }
 
 /// Whether a run's slides go on past the playhead. An improvised run ends there, but a prepared one has script entries ahead.
@@ -128,26 +130,34 @@ pub fn Slides(props: &ShareProps) -> Html {
 #[component]
 pub fn SaveSlides(props: &SaveProps) -> Html {
     let (status, latex, copied) = (use_state_eq(String::new), use_state_eq(String::new), use_state_eq(|| ""));
-    let (is_dark, is_busy, field) = (use_state_eq(|| false), use_mut_ref(|| false), use_node_ref());
+    let is_dark = use_state_eq(|| false);
+    let field = use_node_ref();
+    let percent = use_state_eq(|| 0);
+    let running = use_state(|| None::<Task>);
+
     let button = |label: &'static str, is_pdf: bool| {
-        let theme = if *is_dark { Theme::Dark } else { Theme::Light };
-        let job = Job { of: props.clone(), theme, is_pdf, status: status.setter(), latex: latex.setter() };
-        let is_busy = is_busy.clone();
+        let job = Job {
+            of: props.clone(),
+            theme: if *is_dark { Theme::Dark } else { Theme::Light },
+            is_pdf,
+            status: status.setter(),
+            percent: percent.setter(),
+            latex: latex.setter(),
+        };
+        let running = running.clone();
         let onclick = Callback::from(move |_| {
-            if is_busy.replace(true) {
-                return;
+            if running.is_none() {
+                running.set(Some(job.clone().start(running.setter())));
             }
-            let (job, is_busy) = (job.clone(), is_busy.clone());
-            spawn_local(async move {
-                job.say("Drawing the slides…".to_owned()).await;
-                job.status.set(match SAVE.fetch().await {
-                    Ok(save) => save(&job).await.unwrap_or_else(|why| why),
-                    Err(_) => NOT_LOADED.to_owned(),
-                });
-                is_busy.replace(false);
-            });
         });
         Button::new(Sign::Save, label, onclick).worded()
+    };
+    let oncancel = {
+        let (running, status) = (running.setter(), status.setter());
+        Callback::from(move |_| {
+            running.set(None);
+            status.set("Cancelled.".to_owned());
+        })
     };
     let oncopy = {
         let (line, field, copied) = ((*latex).clone(), field.clone(), copied.setter());
@@ -173,6 +183,10 @@ pub fn SaveSlides(props: &SaveProps) -> Html {
             <p class="small" aria-live="polite">
                 { if status.is_empty() { "PowerPoint gets shapes that you can edit, and speaker's notes. The PDF has no notes." } else { status.as_str() } }
             </p>
+            <div class="row" hidden={running.is_none()}>
+                <progress max="100" value={percent.to_string()} aria-label="Progress"></progress>
+                { Button::new(Sign::Cross, "Cancel", oncancel).worded().html() }
+            </div>
             <div>
                 if !latex.is_empty() {
                     <p>{ "Put the PDF beside your LaTeX file, and this line between two frames:" }</p>
@@ -197,20 +211,34 @@ pub(super) fn published_address() -> Option<String> {
 }
 
 impl Job {
-    async fn say(&self, status: String) {
-        self.status.set(status);
-        // Yield so that the browser paints the status.
-        TimeoutFuture::new(20).await;
+    fn start(self, running: UseStateSetter<Option<Task>>) -> Task {
+        self.status.set("Drawing the slides…".to_owned());
+        self.percent.set(0);
+        Task::spawn(async move {
+            self.status.set(match SAVE.fetch().await {
+                Ok(save) => save(&self).await.unwrap_or_else(|why| why),
+                Err(_) => NOT_LOADED.to_owned(),
+            });
+            running.set(None);
+        })
+    }
+
+    /// The job's [`Pause`](lightcone_formats::pause::Pause).
+    fn pause(&self, done: usize, all: usize) -> LocalBoxFuture<'static, ()> {
+        let percent = self.percent.clone();
+        Box::pin(async move { _ = task::pause(|| percent.set(100 * done / all.max(1))).await })
     }
 
     /// Builds and downloads the slides. Returns the status message to show afterwards.
     async fn save(self) -> Result<String, String> {
         let slides = self.slides().await.map_err(|why| format!("The slides could not be drawn: {why}"))?;
-        let deck = Deck::new(&self.of.title, self.theme, slides);
+        let deck = Rc::new(Deck::new(&self.of.title, self.theme, slides));
         let name = format!("{}.{}", file_stem(&deck.title), if self.is_pdf { "pdf" } else { "pptx" });
+
+        self.status.set("Writing the file…".to_owned());
         let (bytes, missing) = match self.is_pdf {
-            true => PDF.fetch().await.map_err(|_| NOT_LOADED)?(&deck),
-            false => (deck.pptx()?, String::new()),
+            true => PDF.fetch().await.map_err(|_| NOT_LOADED)?(&(self.clone(), deck.clone())).await,
+            false => (deck.pptx(&|done, all| self.pause(done, all)).await?, String::new()),
         };
         dom::hand_over(&name, Blob::new_with_options(bytes.as_slice(), Some("application/octet-stream")));
         self.latex.set(if self.is_pdf { deck.beamer_frame(&name) } else { String::new() });
@@ -236,23 +264,25 @@ impl Job {
         Ok(sentences.join(" "))
     }
 
+    #[expect(clippy::await_holding_refcell_ref, reason = "a run that is borrowed waits with its next slice")]
     async fn slides(&self) -> Result<Vec<Slide>, String> {
         let (registry, address) = (code::loaded(), published_address());
-        let maker = SlideMaker::new(&registry, self.theme, address.as_deref());
+        let pause = |done, all| self.pause(done, all);
+        let maker = SlideMaker::new(&registry, self.theme, address.as_deref()).pausing(&pause);
         match &self.of.source {
             Source::Run(run, document, moments) => {
                 let screen = Screen::of(&document.view, true).map_err(|bad| bad.to_string())?;
-                Ok(maker.run(&self.of.title, &*run.session(), document, &screen, moments))
+                Ok(maker.run(&self.of.title, &*run.session(), document, &screen, moments).await)
             }
-            Source::Lab(id, lab) => maker.lab(id, lab),
+            Source::Lab(id, lab) => maker.lab(id, lab).await,
             Source::Lecture(lecture, fetch) => {
                 let mut slides = vec![Slide::new(&lecture.title, Vec::new())];
-                for (number, item) in (1..).zip(&lecture.items) {
-                    self.say(format!("Drawing item {number} of {}…", lecture.items.len())).await;
-                    let more = fetch.emit(item.clone()).await.and_then(|(lab, registry)| {
-                        SlideMaker::new(&registry, self.theme, address.as_deref()).item(item, lab)
-                    });
-                    slides.extend(more.map_err(|why| format!("item {number}: {why}"))?);
+                for (done, item) in lecture.items.iter().enumerate() {
+                    let failed = |why| format!("item {}: {why}", done + 1);
+                    let pause = |_, _| self.pause(done, lecture.items.len());
+                    let (lab, registry) = fetch.emit(item.clone()).await.map_err(failed)?;
+                    let maker = SlideMaker::new(&registry, self.theme, address.as_deref()).pausing(&pause);
+                    slides.extend(maker.item(item, lab).await.map_err(failed)?);
                 }
                 Ok(slides)
             }
