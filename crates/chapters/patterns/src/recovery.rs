@@ -186,7 +186,12 @@ impl Recovery {
                 ctx.note(|| {
                     format!("{B} has answered, so {A} records “{}” in its journal.", step_name(step))
                 });
-                ctx.toward(("order", id), || format!("{A} records “{}”: {B} has answered", step_name(step)));
+                ctx.toward(("order", id), || {
+                    format!(
+                        "{A}'s journal ends at “{}”: the last step that {B} has confirmed",
+                        step_name(step)
+                    )
+                });
                 self.work(ctx);
             }
             Msg::Undone(id) if current == Some(id) && journal.is_undoing => self.close(id, false, ctx),

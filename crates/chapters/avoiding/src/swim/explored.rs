@@ -29,7 +29,7 @@ impl Explored for Swim {
                 known.health == Health::Dead && known.life >= life
             };
             if let Some((by, _)) = up.clone().find(is_buried) {
-                let text = format!("{by} declares {node} dead, but {node} is up.");
+                let text = format!("{node} is up, but {by} lists it as dead.");
                 return Err(Broken { property: ACCURACY, text });
             }
         }

@@ -207,7 +207,7 @@ pub(super) fn message(multi: &Multi, msg: &Msg) -> MsgView {
         }
         Msg::Chosen { from, commands } => {
             let sentence = format!("From slot {from} on, {} commands were chosen.", commands.len());
-            ("Chosen", format!("chosen {from}"), sentence, None)
+            ("Chosen", format!("chosen from {from} on"), sentence, None)
         }
     };
     let routine = matches!(msg, Msg::Heartbeat { .. } | Msg::Following { .. });
