@@ -188,7 +188,7 @@ impl Recovery {
                 });
                 ctx.toward(("order", id), || {
                     format!(
-                        "{A}'s journal ends at “{}”: the last step that {B} has confirmed",
+                        "{A}'s journal records “{}”: the last step that {B} has confirmed",
                         step_name(step)
                     )
                 });
