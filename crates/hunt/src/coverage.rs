@@ -147,15 +147,15 @@ impl Moments {
                 }
             }
             if let Cause::Message(message) = event.cause
-                && let Some(view) = session.message(message)
+                && let Some(kind) = session.message_kind(message)
             {
-                moments.receipts.entry(view.kind).or_default().push(moment);
+                moments.receipts.entry(kind).or_default().push(moment);
                 let first = || Sent { first: trace.sender(message).map_or(0, |event| event.index), count: 0 };
-                sent_by_kind.entry((message.node, view.kind)).or_insert_with(first).count += 1;
-                situations.extend(is_own.then(|| receipt(trace, id, message, view.kind)).flatten());
+                sent_by_kind.entry((message.node, kind)).or_insert_with(first).count += 1;
+                situations.extend(is_own.then(|| receipt(trace, id, message, kind)).flatten());
                 if is_own && change.is_some() && has_rejoined(trace, id) {
                     moments.rejoins.push(moment);
-                    situations.push(Situation::Rejoined(view.kind));
+                    situations.push(Situation::Rejoined(kind));
                 }
             }
             for situation in situations {

@@ -184,6 +184,10 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.call_words(id)
     }
 
+    fn message_kind(&self, id: MsgId) -> Option<&'static str> {
+        self.engine.message_kind(id)
+    }
+
     fn written_label(&self, id: MsgId) -> Option<String> {
         self.engine.written_label(id)
     }

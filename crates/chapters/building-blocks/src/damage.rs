@@ -51,7 +51,7 @@ pub fn lost_message(session: &dyn Session, now: Key, kinds: &[&str]) -> Option<M
         matches!(message.fate.kind, FateKind::Dropped | FateKind::Cut | FateKind::ToCrashed)
             && !id.is_copy()
             && message.fate.lost.min(message.fate.at) <= now.instant()
-            && session.message(*id).is_some_and(|it| kinds.contains(&it.kind))
+            && session.message_kind(*id).is_some_and(|kind| kinds.contains(&kind))
     });
     let first = lost.min_by_key(|(_, message)| message.sent);
     first.filter(|_| !session.scenario().params.contains_key(TRANSPORT)).map(|(id, _)| id)

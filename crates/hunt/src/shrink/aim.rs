@@ -71,16 +71,13 @@ fn describe(session: &dyn Session, target: Target) -> Option<Description> {
     let trace = session.trace();
     Some(match target {
         Target::Message(id) | Target::Copy(id) => {
-            Description::Message(trace.message(id.original())?.to, session.message(id.original())?.kind)
+            Description::Message(trace.message(id.original())?.to, session.message_kind(id.original())?)
         }
         Target::Timer(id) => Description::Timer(session.simulation().timer(id)?),
         Target::Activation(id) => {
             let event = trace.event(id)?;
-            let kind = if let Cause::Message(message) = event.cause {
-                session.message(message).map(|view| view.kind)
-            } else {
-                None
-            };
+            let kind =
+                if let Cause::Message(message) = event.cause { session.message_kind(message) } else { None };
             Description::Event(event.kind, kind)
         }
         _ => return None,

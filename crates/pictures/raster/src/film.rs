@@ -13,7 +13,7 @@ use crate::signature::SOFTWARE;
 /// The delay of the last frame before the loop restarts, in hundredths of a second.
 const LAST_FRAME_DELAY_CENTISECONDS: u16 = 200;
 /// The approximate number of pixels sampled to choose the palette.
-const SAMPLE_PX: usize = 30_000;
+const SAMPLE_PX: usize = 60_000;
 /// Of consecutive pixels of one colour, only so many count for the palette. Otherwise nearly all samples would be background.
 const MAX_RUN_PX: usize = 16;
 /// The transparent palette index, used for unchanged pixels. Long runs of it compress well.

@@ -127,6 +127,10 @@ impl Session for Engine {
         })
     }
 
+    fn message_kind(&self, id: MsgId) -> Option<&'static str> {
+        Some(self.named_view(id)?.kind)
+    }
+
     fn written_label(&self, id: MsgId) -> Option<String> {
         Some(self.scenario.named(self.named_view(id)?.label))
     }

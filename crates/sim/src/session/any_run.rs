@@ -73,6 +73,11 @@ pub trait Session {
 
     fn message(&self, id: MsgId) -> Option<MsgView>;
 
+    /// The `kind` of [`Session::message`]. This is quicker for a scan of all messages, and caches nothing.
+    fn message_kind(&self, id: MsgId) -> Option<&'static str> {
+        Some(self.message(id)?.kind)
+    }
+
     /// A message's label with its calls in the protocol's syntax, as JSON and saved labs have it.
     fn written_label(&self, id: MsgId) -> Option<String> {
         Some(self.message(id)?.label)

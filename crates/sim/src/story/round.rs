@@ -262,7 +262,7 @@ impl<'a> Round<'a> {
         if sent.iter().any(is_to_peer) {
             sent.retain(is_to_peer);
         }
-        let kind = |id| Some(self.session.message(id)?.kind);
+        let kind = |id| self.session.message_kind(id);
         let answered = self.replies.first().and_then(|&id| kind(input(trace, trace.sender(id)?)?));
         let model = sent.into_iter().max_by_key(|&id| kind(id) == answered);
         let Some(model) = model.and_then(|id| self.session.message(id)) else { return Vec::new() };
