@@ -49,12 +49,21 @@ fn assert_near(found: f64, expected: f64, percent: f64) {
 #[test]
 fn a_query_has_the_same_answer_alone_and_among_others() {
     let scenario = scenario("services", &json!({ "until": "5s" }));
-    let queries =
-        ["p99", "load", "mean", "gauge:name=depth", "count", "max", "p99:from=2s", "waited", "mean:by=node"];
-    let parsed = queries.map(|query| Query::try_from(json!(query)).unwrap());
+    let queries = [
+        json!("p99"),
+        json!("load"),
+        json!("mean"),
+        json!({ "gauge": { "name": "depth" } }),
+        json!("count"),
+        json!("max"),
+        json!({ "p99": { "from": "2s" } }),
+        json!("waited"),
+        json!({ "mean": { "by": "node" } }),
+    ];
+    let parsed = queries.clone().map(|query| Query::try_from(query).unwrap());
     let session = (find("services").unwrap().start)(scenario.clone()).unwrap();
     let together = Recorder::whole(Measured::of(&*session).unwrap(), &parsed).unwrap().series;
 
     assert!(together.iter().all(|series| !series.is_empty()));
-    assert_eq!(together, queries.map(|query| series(&scenario, json!(query))));
+    assert_eq!(together, queries.map(|query| series(&scenario, query)));
 }
