@@ -137,6 +137,8 @@ test("a rate in the set-up makes servers crash by chance: the diagram shows and 
   // The diagram draws only the marks near the playhead.
   await press(page, "Home");
   await stepUntil(page, async () => (await cards(page)).some(({ condition }) => condition === "down"), "the first crash");
+  // The playhead's line would take a click on the crash.
+  await press(page, "ArrowRight");
   await until(async () => (await byChance(page, "crashes; its disk stays")).length > 0, "a crash by chance");
   const [{ event }] = await byChance(page, "crashes; its disk stays");
   await page.locator(`svg.body [data-target="event ${event}"].crash`).first().click();
