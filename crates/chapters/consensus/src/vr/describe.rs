@@ -135,9 +135,13 @@ fn change_or_recovery(body: &Body) -> MessageText {
         }
         Body::DoViewChange { view, held } => {
             let Held { log, last_normal, .. } = held;
-            let ops = operations(log.last_index());
-            let sentence = format!("For view {view}: I have {ops}, and last served in view {last_normal}.");
-            ("DoViewChange", format!("{ops} as of view {last_normal}"), sentence, Some(*view))
+            let ops = log.last_index();
+            let sentence = format!(
+                "For view {view}: I have {}, and last served in view {last_normal}.",
+                operations(ops)
+            );
+            let meaning = if ops == Index(0) { "empty log" } else { "log length" };
+            ("DoViewChange", format!("{ops} of view {last_normal} ({meaning})"), sentence, Some(*view))
         }
         Body::StartView { view, log, .. } => {
             let sentence = format!("View {view} begins, with {}.", operations(log.last_index()));
