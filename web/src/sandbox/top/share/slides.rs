@@ -153,7 +153,8 @@ pub fn SaveSlides(props: &SaveProps) -> Html {
         Button::new(Sign::Save, label, onclick).worded()
     };
     let oncancel = {
-        let (running, status) = (running.setter(), status.setter());
+        let running = running.setter();
+        let status = status.setter();
         Callback::from(move |_| {
             running.set(None);
             status.set("Cancelled.".to_owned());
