@@ -163,11 +163,9 @@ fn between_servers(msg: &Msg) -> MessageText {
             let sentence = format!(
                 "I promise epoch {epoch}. My history has length {length}, accepted in epoch {accepted}."
             );
-            let label = match accepted {
-                0 => format!("my history: {}", size(length)),
-                _ => format!("my history: {}, epoch {accepted}", size(length)),
-            };
-            ("AckEpoch", label, sentence, Some(*epoch))
+            // Saved moves name this message by the label's first word, so that must stay the length.
+            let meaning = if length.0 == 0 { "empty history" } else { "history length" };
+            ("AckEpoch", format!("{length} of epoch {accepted} ({meaning})"), sentence, Some(*epoch))
         }
         Msg::NewLeader { epoch, history } => {
             let length = history.last_index();
