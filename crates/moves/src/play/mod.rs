@@ -188,6 +188,20 @@ impl<'a> Player<'a> {
         Ok(Player { expected: self.expected.clone(), lookahead: self.lookahead, ..other })
     }
 
+    /// A copy of this player, for trying further moves.
+    fn fork(&self) -> Result<Player<'a>, String> {
+        Ok(Player {
+            run: self.run.fork().map_err(|bad| bad.0)?,
+            made: self.made.clone(),
+            flights: self.flights.clone(),
+            recent: self.recent.clone(),
+            delayed: self.delayed.clone(),
+            expected: self.expected.clone(),
+            doubt: None,
+            ..*self
+        })
+    }
+
     /// The compiled scenario, which ends with the last move.
     pub fn scenario(&self) -> Scenario {
         Scenario {

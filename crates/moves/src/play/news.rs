@@ -1,5 +1,7 @@
 //! Finds out how long "time passes" takes, by letting it pass in a trial run.
 
+use std::cell::LazyCell;
+
 use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
 use lightcone_sim::story::Story;
@@ -19,8 +21,8 @@ impl Player<'_> {
     /// The time from the next move's start to the next outcome, rounded up to whole ms. If no outcome comes, the time
     /// to the next event that is not routine (as a heartbeat is), provided that some node's state changes.
     pub fn time_to_news(&mut self) -> Result<Option<Ns>, String> {
-        let moves = [self.moves(), vec![Move::of(Deed::Wait(Some(HORIZONS[0])))]].concat();
-        let mut trial = self.with_moves(&moves, self.made.len()).map_err(|stuck| stuck.why)?;
+        let mut trial = self.fork()?;
+        trial.push(Move::of(Deed::Wait(Some(HORIZONS[0])))).map_err(|stuck| stuck.why)?;
         let index = self.made.len();
         let start = trial.made[index].record.at;
         let now = Key::end_of(self.now.at);
@@ -34,8 +36,11 @@ impl Player<'_> {
             trial.run.conclude(trial.now.at, records);
 
             let session = trial.session();
-            let story = Story::of(session.trace());
-            let outcome = story.main_beats().into_iter().find(|&beat| beat > now);
+            let story = LazyCell::new(|| Story::of(session.trace()));
+            let outcome = match session.trace().is_quiet_after(now.at) {
+                true => None,
+                false => story.main_beats().into_iter().find(|&beat| beat > now),
+            };
             // Retries go on for ever, so stop at an event without an outcome only if some node's state changes.
             let state =
                 |node, at| (session.simulation().pictures(node, at), session.log(node, at, 0, MAX_ENTRIES));

@@ -236,6 +236,7 @@ fn a_run_that_takes_its_entries_while_it_grows_is_the_run_of_the_whole_script() 
             growing.step();
         }
         growing.put(entry).unwrap();
+        growing = growing.fork().unwrap();
     }
     let end = Key::end_of(whole.until);
     while growing.peek().is_some_and(|key| key <= end) {

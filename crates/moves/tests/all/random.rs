@@ -4,7 +4,8 @@ use lightcone_moves::{Demo, Fate, Gesture, under_way};
 use lightcone_protocols::all;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::PendingItem;
-use lightcone_sim::{Action, NodeId, ProtocolEntry, Scenario, Session};
+use lightcone_sim::story::Story;
+use lightcone_sim::{Action, Growing, NodeId, Ns, ProtocolEntry, Scenario, Session};
 use lightcone_test_data::sample;
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::SplitMix64;
@@ -75,6 +76,10 @@ fn check(entry: &ProtocolEntry, seed: u64) -> Result<usize, String> {
     }
 
     let longer = run(&read(&format!("{text}300 ms pass")));
+    let last_beat = Story::of(longer.trace()).main_beats().pop().filter(|beat| beat.at > Ns::ZERO);
+    if last_beat.is_some_and(|beat| longer.trace().is_quiet_after(beat.at - Ns(1))) {
+        return Err(format!("a wait would miss the last outcome:\n{text}"));
+    }
     match lightcone_hunt::judge(&*longer).failure.filter(|it| it.is_promised()) {
         Some(failure) => Err(format!("{}\n{text}", failure.text)),
         None => Ok(text.lines().count() - 1),
@@ -90,6 +95,20 @@ fn assert_all(results: Vec<Result<usize, String>>) {
 #[test]
 fn sweep_random_moves_read_back_and_break_no_promise() {
     assert_all(sample(all()).flat_map(|entry| (1..=3).map(|seed| check(entry, seed))).collect());
+}
+
+#[test]
+fn sweep_a_fork_goes_on_as_its_original_would() {
+    for entry in sample(all()) {
+        let scenario = improvise(entry, 1, 10);
+        let end = Key::end_of(scenario.until);
+        let mut growing = Growing::start(entry, scenario.clone()).unwrap();
+        while growing.peek().is_some_and(|key| key <= end) {
+            growing = growing.fork().unwrap();
+            growing.step();
+        }
+        assert_eq!(growing.session().hash(end), run(&scenario).hash(end), "{}", write(&scenario));
+    }
 }
 
 #[test]

@@ -36,6 +36,15 @@ impl Growing {
         Ok(Growing { engine: Engine::start(scenario, factory)?, last: None, flying: Vec::new() })
     }
 
+    /// A copy that goes on by itself. Copying a run is many times faster than computing it again.
+    pub fn fork(&self) -> Result<Growing, BadScenario> {
+        let mut engine = Engine::start(self.engine.scenario.clone(), self.engine.machine.factory)?;
+        if let Some(last) = self.last {
+            engine.go_on_from(&self.engine, &self.engine.snapshot(last));
+        }
+        Ok(Growing { engine, last: self.last, flying: self.flying.clone() })
+    }
+
     /// The run so far.
     pub fn session(&self) -> &dyn Session {
         &*self.engine

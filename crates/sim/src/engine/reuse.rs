@@ -161,7 +161,7 @@ impl Engine {
     }
 
     /// Restores this fresh engine to the state that `old` had at the snapshot.
-    fn go_on_from(&mut self, old: &Engine, snapshot: &Snapshot) {
+    pub(super) fn go_on_from(&mut self, old: &Engine, snapshot: &Snapshot) {
         self.nodes = snapshot.nodes.clone();
         self.machine.memories = snapshot.memories.clone();
         self.under_way = snapshot.under_way.clone();

@@ -92,7 +92,12 @@ impl Engine {
     }
 
     pub(super) fn take_snapshot(&mut self, key: Key) {
-        let snapshot = Snapshot {
+        self.snapshots.add(self.snapshot(key));
+    }
+
+    /// The present state of the event loop, which has last processed `key`.
+    pub(super) fn snapshot(&self, key: Key) -> Snapshot {
+        Snapshot {
             key,
             count: self.trace.order.len(),
             counts: self.trace.lanes.iter().map(|lane| lane.events.len() as u32).collect(),
@@ -104,8 +109,7 @@ impl Engine {
             memories: self.machine.memories.clone(),
             under_way: self.under_way.clone(),
             acted: self.trace.acted.iter().copied().filter(|id| !self.plan.silent.contains(id)).collect(),
-        };
-        self.snapshots.add(snapshot);
+        }
     }
 }
 

@@ -7,6 +7,7 @@ use crate::order::Key;
 use crate::protocol::{Rank, Status, Weight};
 use crate::sorted::{self, Set};
 use crate::trace::{Cause, EventKind, Lane, OpRecord, Trace};
+use crate::{NodeId, Ns};
 
 impl Story {
     /// The [beats](Story::beats) at faults and outcomes, in order: each fault, the end of each episode, and each
@@ -27,6 +28,28 @@ impl Story {
 }
 
 impl Trace {
+    /// Whether the run surely has no [main beat](Story::main_beats) after the time `at`: nothing happens from then on that
+    /// could be a fault or an outcome, and no call or candidate waits, which could stall. Unlike building a story, this
+    /// does not read the earlier events.
+    pub fn is_quiet_after(&self, at: Ns) -> bool {
+        let count = |node| self.node_count_until(node, Key::end_of(at));
+        let is_past = |event: EventId| event.index <= count(event.node);
+        let is_quiet = |(node, lane): (NodeId, &Lane)| {
+            let past = count(node);
+            let is_candidate = |status: Status| status.weight == Weight::Dashed;
+            lane.events[past as usize..].iter().all(|event| event.kind.is_activation())
+                && lane.headlines.last().is_none_or(|headline| headline.event <= past)
+                && lane
+                    .statuses
+                    .last()
+                    .is_none_or(|&(from, it)| from <= past && !it.is_some_and(is_candidate))
+                && lane.ops.iter().all(|call| call.returned.is_some_and(|index| index <= past))
+        };
+        self.lanes().all(is_quiet)
+            && self.observed.last().is_none_or(|seen| is_past(seen.event))
+            && self.violations().last().is_none_or(|broken| is_past(broken.event))
+    }
+
     /// The beats of a run that is shown without a story, in order: faults and their ends, violations, clock
     /// corrections, answers to clients and the events that decided them, requests to a stale leader, and changes of
     /// role or epoch according to [`status`](crate::protocol::Pictures::status).
