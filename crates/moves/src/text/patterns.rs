@@ -23,11 +23,14 @@ pub(super) type Slots = Map<String, Value>;
 
 /// The words that count, with `'s` as a word of its own.
 pub(super) fn tokens(line: &str) -> Vec<&str> {
+    each_token(line).collect()
+}
+
+fn each_token(line: &str) -> impl Iterator<Item = &str> {
     let words = line.split([' ', ',']).filter(|word| !word.is_empty() && !FILLERS.contains(word));
     words
         .flat_map(|word| word.strip_suffix("'s").map_or([word, ""], |owner| [owner, "'s"]))
         .filter(|it| !it.is_empty())
-        .collect()
 }
 
 fn slot_name(word: &str) -> Option<&str> {
@@ -40,12 +43,12 @@ impl Language<'_> {
     pub(super) fn matching(self, wordings: &str, words: &[&str]) -> Option<Slots> {
         let stems: Vec<&str> = words.iter().map(|word| stem(word)).collect();
         wordings.split('|').find_map(|wording| {
-            let mut pattern = tokens(wording);
-            let is_there = |own: &&str| slot_name(own).is_some() || stems.contains(&stem(own));
-            if !pattern.iter().all(is_there) {
+            let is_there = |own: &str| slot_name(own).is_some() || stems.contains(&stem(own));
+            if !each_token(wording).all(is_there) {
                 return None;
             }
 
+            let mut pattern = tokens(wording);
             self.fitted(&pattern, words).or_else(|| {
                 let ["{node}", rest @ ..] = &pattern[..] else { return None };
                 rest.iter().all(|word| slot_name(word).is_none() && *word != "'s").then_some(())?;
