@@ -39,6 +39,8 @@ struct Past {
     recording: Arc<Recording>,
     /// Each event's position on its lane, counted from 1.
     places: Vec<u32>,
+    /// For each lane, the indices of its events in the recording.
+    lanes: Vec<Vec<u32>>,
     /// The offset of each event's sent messages in `recording.messages`.
     sent: Vec<u32>,
     /// Indices into `recording.messages`, sorted by receiving event.
@@ -54,12 +56,13 @@ struct Past {
 
 impl Past {
     fn new(recording: Arc<Recording>) -> Past {
-        let mut counts = vec![0u32; recording.lanes.len()];
-        let place = |event: &super::events::Event| {
-            counts[usize::from(event.lane)] += 1;
-            counts[usize::from(event.lane)]
+        let mut lanes = vec![Vec::new(); recording.lanes.len()];
+        let place = |(event, index): (&super::events::Event, u32)| {
+            let lane = &mut lanes[usize::from(event.lane)];
+            lane.push(index);
+            lane.len() as u32
         };
-        let places = recording.events.iter().map(place).collect();
+        let places = recording.events.iter().zip(0..).map(place).collect();
         let messages = &recording.messages;
         let sent = begins(recording.len(), messages.iter().map(|&(from, _)| from));
         let mut incoming: Vec<u32> = (0..messages.len() as u32).collect();
@@ -76,7 +79,7 @@ impl Past {
         let part = |known: &StoredDetail| Some((known.parent?, known.event));
         let mut parts: Vec<(u32, u32)> = recording.details.iter().filter_map(part).collect();
         parts.sort_unstable();
-        Past { places, sent, incoming, incoming_starts, begun, ended, parts, recording }
+        Past { places, lanes, sent, incoming, incoming_starts, begun, ended, parts, recording }
     }
 
     fn id(&self, event: usize) -> EventId {
@@ -127,10 +130,10 @@ impl Replay {
         Ok(Some(Replay { scenario: scenario.clone(), past: self.past.clone(), trace: self.trace.clone() }))
     }
 
-    /// An event's index in the recording, which has the same order as the trace.
+    /// An event's index in the recording; `None` if the trace does not have the event yet.
     fn index_of(&self, id: EventId) -> Option<usize> {
-        let key = self.trace.event(id)?.key;
-        self.trace.count_until(key).checked_sub(1)
+        self.trace.event(id)?;
+        Some(self.past.lanes[usize::from(id.node.number())][id.index as usize - 1] as usize)
     }
 
     /// The recording's index of the event that sent a message.

@@ -1,6 +1,7 @@
 //! Folds consecutive local events of a host in a log into one mark with a count.
 
 use lightcone_sim::ids::EventId;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{EventKind, Lane};
 use lightcone_sim::{NodeId, Session};
 
@@ -37,7 +38,7 @@ pub(crate) fn bunches(
     let mut bunches: Vec<FoldedEvents> = Vec::new();
     let mut open: Option<FoldedEvents> = None;
     let mut sent = 0;
-    let ops: Vec<u32> = lane.ops.iter().flat_map(|op| [Some(op.invoked), op.returned]).flatten().collect();
+    let ops: Set<u32> = lane.ops.iter().flat_map(|op| [Some(op.invoked), op.returned]).flatten().collect();
     for (event, index) in lane.events.iter().zip(1u32..) {
         let id = EventId { node, index };
         let speaks = event.sent > sent;
