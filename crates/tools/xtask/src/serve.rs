@@ -23,6 +23,11 @@ use crate::waiting::WaitingPage;
 /// down xtask's first build.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
+/// Cargo's settings for a draft that no edits follow. Without the means to compile a crate again quickly, compiling it
+/// once takes a fifth less time.
+const NOT_INCREMENTAL: &[(&str, &str)] =
+    &[("CARGO_PROFILE_DRAFT_INCREMENTAL", "false"), ("CARGO_PROFILE_DRAFT_CODEGEN_UNITS", "16")];
+
 /// Serves until the program is stopped. `build` is the quality of the final build.
 pub fn run(
     project: &Project,
@@ -46,7 +51,8 @@ pub fn run(
             let server = Server::start(served.site(), port)?;
             println!("Open {} to follow the build. The page then loads there by itself.", server.address());
 
-            let version = first_draft(project, &served, waiting, version)?;
+            let settings = if quality == Quality::Release { NOT_INCREMENTAL } else { &[] };
+            let version = first_draft(project, &served, waiting, version, settings)?;
             announce(&server);
             match quality {
                 Quality::Release => optimise(project, &served, server.address()),
@@ -70,16 +76,19 @@ fn announce(server: &Server) {
 }
 
 /// Replaces the waiting page with a draft, and returns the version of its sources. After a compile error, waits for an
-/// edit and tries again.
+/// edit and tries again. `settings` are environment variables for cargo.
 fn first_draft(
     project: &Project,
     served: &Served,
     mut waiting: WaitingPage,
     mut version: String,
+    settings: &[(&str, &str)],
 ) -> Result<String, Failure> {
     loop {
         let built = served.show_draft(&version, |folder| {
-            page::compile_with(project, Quality::Draft, &[], |cargo| waiting.compile(cargo))?;
+            page::compile_with(project, Quality::Draft, &[], |cargo| {
+                waiting.compile(cargo.envs(settings.iter().copied()))
+            })?;
             println!("Putting the draft together.");
             page::write_draft(&project.with_dist(folder.to_owned()))
         });
