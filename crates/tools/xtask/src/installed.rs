@@ -7,7 +7,7 @@ use std::{env, fs};
 
 use crate::failure::Failure;
 use crate::project::Project;
-use crate::{command, disk, package};
+use crate::{command, package};
 
 /// Pushes the checkout, including uncommitted edits, to a local repository and returns its URL. Untracked files are
 /// left out.
@@ -51,35 +51,17 @@ fn file_url(path: &str) -> String {
     }
 }
 
-/// Runs `cargo install` from `repository` with the built page embedded, and returns the binary's path. For speed, uses
-/// the `quick` profile and this checkout's target folder.
+/// Runs `cargo install` from `repository` with the built page embedded, and returns the binary's path. For speed, the
+/// binary is not optimised.
 pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> {
     let root = project.target().join("installed");
-    forget_own_crates(project);
     let mut install = command::cargo();
-    install.args([
-        "install",
-        "--locked",
-        "--force",
-        "--profile",
-        "quick",
-        "--git",
-        repository,
-        "lightcone-cli",
-    ]);
-    install.arg("--root").arg(&root).env("CARGO_TARGET_DIR", project.target());
-    install.env("LIGHTCONE_PAGE", package::packed_page(project)?);
-    command::run(install.current_dir(env::temp_dir()))?;
+    install.args(["install", "--locked", "--force", "--debug", "--git", repository, "lightcone-cli"]);
+    install.arg("--root").arg(&root).env("LIGHTCONE_PAGE", package::packed_page(project)?);
+    // Cargo assumes that the files of its git checkouts never change, so in a target folder that stays it would reuse
+    // the crates of another commit. Without this variable it builds in a temporary folder.
+    command::run(install.env_remove("CARGO_TARGET_DIR").current_dir(env::temp_dir()))?;
     Ok(root.join("bin/lightcone").with_extension(env::consts::EXE_EXTENSION))
-}
-
-/// Makes cargo compile the workspace's crates again. Cargo assumes that the files of its git checkouts never change, so it
-/// would reuse the crates of an earlier install or build, even one of another commit.
-fn forget_own_crates(project: &Project) {
-    let fingerprints =
-        fs::read_dir(project.target().join("quick/.fingerprint")).into_iter().flatten().flatten();
-    let own = fingerprints.filter(|entry| entry.file_name().to_string_lossy().starts_with("lightcone-"));
-    own.for_each(|entry| disk::remove([entry.path()]));
 }
 
 #[cfg(test)]
