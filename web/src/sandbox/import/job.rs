@@ -1,50 +1,22 @@
 //! The import job: reads and orders files in slices so that the page stays responsive.
 
-use std::cell::Cell;
 use std::rc::Rc;
 
-use futures_util::future::{AbortHandle, abortable};
 use gloo::timers::future::TimeoutFuture;
 use lightcone_formats::import::{BadTrace, Kind, Parser, Reading, Recorded};
-use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::dom;
 use crate::base::memory::Watch;
+use crate::base::task::{self, Task};
 use crate::sandbox::import::pieces::Pieces;
 
-/// The time between yields to the browser, in ms.
-const YIELD_INTERVAL_MS: f64 = 16.0;
 /// The number of bytes parsed between chances to yield.
 const PARSE_BATCH_BYTES: usize = 1 << 16;
 const PROGRESS_INTERVAL_MS: f64 = 150.0;
 
-/// A background task that is aborted on drop.
-pub struct Job(AbortHandle);
-
-impl Job {
-    pub fn begin(doc: impl Future<Output = ()> + 'static) -> Job {
-        let (doc, handle) = abortable(doc);
-        spawn_local(async move {
-            // The only error is an abort, which needs no report.
-            let _ = doc.await;
-        });
-        Job(handle)
-    }
-}
-
-impl Drop for Job {
-    fn drop(&mut self) {
-        self.0.abort();
-    }
-}
-
-/// Yields to the browser if `YIELD_INTERVAL_MS` ms have passed since `since`, and then resets `since`.
-pub(crate) async fn breathe(since: &Cell<f64>) {
-    if dom::ms() - since.get() > YIELD_INTERVAL_MS {
-        TimeoutFuture::new(0).await;
-        since.set(dom::ms());
-    }
+pub(super) async fn pause() {
+    task::pause(|| ()).await;
 }
 
 /// The parser to use for the files.
@@ -85,7 +57,7 @@ pub fn use_reading(files: &[web_sys::File], how: &How, rest_ms: u32) -> Rc<ReadS
         move |(files, how)| {
             set.set(Rc::new(ReadStatus::Reading(0)));
             let (files, how) = (files.clone(), how.clone());
-            let job = Job::begin(async move {
+            let job = Task::spawn(async move {
                 TimeoutFuture::new(rest_ms).await;
                 let report = |status: ReadStatus| set.set(Rc::new(status));
                 let read = read(&files, &how, &report).await;
@@ -108,8 +80,6 @@ async fn read(
             Reading::new(Kind::ShiViz, Some(Parser::new(event, delimiter.as_deref())?))
         }
     };
-    let since = Cell::new(dom::ms());
-    let pause = async || breathe(&since).await;
     let (mut pieces, memory) = (Pieces::new(files), Watch::begin());
     let mut last_report = dom::ms();
     while let Some(piece) = pieces.next().await.map_err(|text| BadTrace { line: None, other: None, text })? {

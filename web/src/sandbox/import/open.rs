@@ -1,6 +1,5 @@
 //! Opens an imported trace as the page's run.
 
-use std::cell::Cell;
 use std::rc::Rc;
 
 use lightcone_formats::import::{self, BadTrace, ExternalTrace, ImportedRun, Recorded};
@@ -9,8 +8,8 @@ use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::base::dom;
-use crate::sandbox::import::job::{Job, breathe};
+use crate::base::task::Task;
+use crate::sandbox::import::job::pause;
 use crate::state::actions::{Actions, ImportTarget, use_actions};
 use crate::state::doc::DocumentAction;
 use crate::state::opening::Opening;
@@ -47,7 +46,7 @@ pub(crate) fn use_open(name: &str, goes: ImportTarget) -> (bool, Callback<Wanted
         move |_| {
             let job = (*request)
                 .clone()
-                .map(|wanted| Job::begin(async move { open(&actions, &wanted, &name, goes).await }));
+                .map(|wanted| Task::spawn(async move { open(&actions, &wanted, &name, goes).await }));
             move || drop(job)
         }
     });
@@ -116,8 +115,7 @@ async fn read(execution: &Recorded, file: &str) -> Result<ImportedRun, BadTrace>
         Some(execution) => format!("{file}, {execution}"),
         None => file.to_owned(),
     };
-    let since = Cell::new(dom::ms());
-    import::opened(&execution.trace, &title, &async || breathe(&since).await).await
+    import::opened(&execution.trace, &title, &pause).await
 }
 
 /// Formats a trace's size: `1 235 events of 12 hosts`.
