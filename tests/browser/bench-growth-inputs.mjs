@@ -29,6 +29,21 @@ export const waits = (count) => `raft\n${lines(count, () => "time passes")}`;
 /** @param {number} count */
 export const servers = (count) => `raft with ${count} servers\nA times out\nput x 1 at A\nput y 2 at A\n`;
 
+/** A scenario of Raft with three clients, lost messages, and a crash of each server every 8 s. @param {number} seconds */
+export const crashes = (seconds) =>
+  JSON.stringify({
+    version: 1,
+    protocol: "raft",
+    nodes: 5,
+    seed: SEED,
+    until: `${seconds}s`,
+    // Without snapshots each restart applies the whole log, so the protocol's own work would grow with the square of the length.
+    params: { snapshot_after: 100 },
+    network: { loss_ppm: 20_000 },
+    workload: { clients: 3, every: "300ms", ops: [{ op: "put x {c}0{n}" }, { op: "get x" }] },
+    faults: [{ what: "crash", every: "8s", min: "200ms", max: "1s" }],
+  });
+
 /** @param {number} count the number of messages */
 export function sketch(count) {
   const roll = dice();

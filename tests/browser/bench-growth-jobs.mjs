@@ -1,6 +1,6 @@
 // The jobs that `bench-growth.mjs` times: for each, its usual size, its input, and how the command and the page do it.
 
-import { HOMEWORK, handIns, history, lecture, log, moves, servers, sketch, waits } from "./bench-growth-inputs.mjs";
+import { HOMEWORK, crashes, handIns, history, lecture, log, moves, servers, sketch, waits } from "./bench-growth-inputs.mjs";
 import { download } from "./browser.mjs";
 import { choose, drop, firstScreen, idle, sharing } from "./hands.mjs";
 
@@ -84,6 +84,7 @@ const inLabs = { address: "labs/#lectures", usual: 10, files: ofLecture };
 /** @type {Job[]} */
 export const JOBS = [
   { name: "timed run, seconds", usual: 30, command: (size) => `story raft --nodes 5 --until ${size}s`, page: runsRaft },
+  { name: "crashes, Why?", usual: 30, files: file("a.json", crashes), command: () => "story a.json --why" },
   { name: "moves", usual: 25, files: ofMoves, command: () => "story a.moves", page: opens },
   { name: "moves, Why?", usual: 25, files: ofMoves, command: () => "story a.moves --why" },
   { name: "waits", usual: 10, files: file("a.moves", waits), command: () => "story a.moves", page: opens },

@@ -1,16 +1,10 @@
 //! Benchmarks the simulator. If `LIGHTCONE_BENCH_WASM` names a script that runs the WebAssembly build, as with `cargo
 //! xtask bench`, that build is measured too.
 
-use std::hint::black_box;
 use std::process::Command;
 use std::time::Duration;
 
 use lightcone_bench::{Figures, measure, timed};
-use lightcone_protocols::consensus::raft::Raft;
-use lightcone_sim::ask::{Question, Subject};
-use lightcone_sim::order::Key;
-use lightcone_sim::story::Story;
-use lightcone_sim::{Ns, Run, Scenario, Session};
 
 /// Lengths of the runs, in events.
 const LENGTHS: [u64; 3] = [1_000, 100_000, 1_000_000];
@@ -81,38 +75,7 @@ fn main() -> Result<(), String> {
             same(&native[0], &wasm[0])
         );
     }
-    every_model()?;
-    long_runs()
-}
-
-/// Compares a faulty run with one of ten times its length.
-fn long_runs() -> Result<(), String> {
-    let now = clock();
-    let times = |snapshot_after, seconds| -> Result<[f64; 2], String> {
-        let end = Key::end_of(Ns::s(seconds));
-        let scenario = Scenario { until: end.at, ..lightcone_bench::faulty(snapshot_after) };
-        let begin = now();
-        let mut run = Run::<Raft>::start(scenario).map_err(|error| error.to_string())?;
-        run.run_until(end.at, u64::MAX);
-        black_box(run.hash(end));
-
-        let hashed = now();
-        let story = Story::of(run.trace());
-        for episode in story.episodes(end) {
-            black_box(Question::Why(Subject::Episode(episode.first())).answer(&run, &story, episode.end()));
-        }
-        Ok([hashed - begin, now() - hashed])
-    };
-
-    for snapshot_after in [0, 100] {
-        let ([run, why], [long_run, long_why]) = (times(snapshot_after, 300)?, times(snapshot_after, 3_000)?);
-        println!(
-            "faulty Raft, snapshot_after={snapshot_after}, 3,000 s against 300 s: run and hash {:.1}×, each Why? {:.1}×",
-            long_run / run,
-            long_why / why
-        );
-    }
-    Ok(())
+    every_model()
 }
 
 fn every_model() -> Result<(), String> {

@@ -84,24 +84,6 @@ pub fn every_model() -> Scenario {
     scenario
 }
 
-/// Five Raft servers with three clients, 2 % message loss, and a crash every 8 s. Without snapshots, each restart applies
-/// the whole log again, so the protocol's own work grows with the square of the run's length.
-pub fn faulty(snapshot_after: u64) -> Scenario {
-    let mut scenario = Scenario::new("raft", 5);
-    scenario.params.insert("snapshot_after".to_owned(), snapshot_after.into());
-    scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
-    scenario.network.loss_ppm = 20_000;
-
-    let workload = &mut scenario.workload;
-    (workload.clients, workload.start, workload.every) = (3, Ns::ms(200), Ns::ms(300));
-    workload.ops = ["put x {c}0{n}", "get x"].map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).into();
-
-    let (min, max, step) = (Ns::ms(200), Some(Ns::s(1)), Ns::ZERO);
-    let fault = |what, every| Fault { what, every: Ns::s(every), min, max, step };
-    scenario.faults = vec![fault(RandomFaultKind::Crash, 8), fault(RandomFaultKind::Cut, 20)];
-    scenario
-}
-
 /// Runs at most `events` events. Returns the actual number and the elapsed milliseconds.
 pub fn timed(scenario: Scenario, events: u64, now: &impl Fn() -> f64) -> Result<(u64, f64), String> {
     let mut run = Run::<Raft>::start(scenario).map_err(|error| error.to_string())?;
