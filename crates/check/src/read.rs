@@ -28,17 +28,20 @@ mod gzip;
 mod json;
 mod keys;
 mod lanes;
+mod pace;
 mod tuples;
 
 use std::fmt;
 
 use lightcone_decode::markdown;
+use lightcone_sim::pauses::{NO_PAUSE, Pause, at_once};
 
 use crate::assumptions::Guess;
 use crate::history::History;
 use builder::HistoryBuilder;
 pub use faults::Fault;
 pub use lanes::Lanes;
+use pace::Pace;
 
 /// The maximum size of a file after decompression.
 pub const MAX_BYTES: usize = 128 << 20;
@@ -129,6 +132,15 @@ pub fn file(bytes: &[u8], format: Option<Format>) -> Result<File, BadFile> {
 
 /// Parses a history, and also returns line numbers, injected faults and warnings.
 pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
+    at_once(open_with_pauses(bytes, format, NO_PAUSE))
+}
+
+/// Like [`open`], but pauses between portions of the text.
+pub async fn open_with_pauses(
+    bytes: &[u8],
+    format: Option<Format>,
+    pause: Pause<'_>,
+) -> Result<Source, BadFile> {
     let unpacked = gzip::unpack(bytes)?;
     if unpacked.len() > MAX_BYTES {
         return Err(BadFile::whole(format!("this is more than the {} MB that are read", MAX_BYTES >> 20)));
@@ -138,10 +150,11 @@ pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
     let mut notes = decoded.notes;
     let format = format.map_or_else(|| guess(text), Ok)?;
     let mut builder = HistoryBuilder::new(format);
+    let pace = Pace::new(text, pause);
     match format {
-        Format::Jsonl => notes.extend(json::read(text, &mut builder)?),
-        Format::Edn => notes.extend(edn::read(text, &mut builder)?),
-        Format::Etcd => notes.extend(etcd::read(text, &mut builder)?),
+        Format::Jsonl => notes.extend(json::read(text, &mut builder, pace).await?),
+        Format::Edn => notes.extend(edn::read(text, &mut builder, pace).await?),
+        Format::Etcd => notes.extend(etcd::read(text, &mut builder, pace).await?),
     }
     let mut source = builder.finish();
     notes.append(&mut source.notes);

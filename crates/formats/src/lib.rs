@@ -12,7 +12,6 @@ pub mod lines;
 pub mod link;
 pub mod maelstrom;
 pub mod page;
-pub mod pause;
 pub mod picture;
 pub mod schema;
 pub mod slides;

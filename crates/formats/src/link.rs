@@ -34,6 +34,7 @@ mod readable;
 use std::fmt;
 
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::{NO_PAUSE, Pause, at_once};
 use lightcone_sim::protocol::program;
 use lightcone_sim::scenario::demo::RemarkKind;
 use lightcone_sim::scenario::named::NamedEntries;
@@ -250,12 +251,21 @@ pub fn to_private_fragment(document: &Document, names: impl Names) -> String {
         .then(|| readable::write(document, &names))
         .flatten()
         // Use the readable form only if it round-trips.
-        .filter(|link| readable::read(link, &names).as_ref() == Ok(document))
+        .filter(|link| at_once(readable::read(link, &names, NO_PAUSE)).as_ref() == Ok(document))
         .unwrap_or_else(|| packed::write(document))
 }
 
 /// Parses a link: a whole URL, or its fragment with or without `#`.
 pub fn from_fragment(link: &str, names: impl Names) -> Result<Document, BadLink> {
+    at_once(from_fragment_with_pauses(link, &names, NO_PAUSE))
+}
+
+/// Like [`from_fragment`], but pauses between the moves of a link that holds their text.
+pub async fn from_fragment_with_pauses(
+    link: &str,
+    names: &dyn Names,
+    pause: Pause<'_>,
+) -> Result<Document, BadLink> {
     if link.len() > MAX_UNPACKED {
         return Err(BadLink::TooLarge(MAX_UNPACKED));
     }
@@ -269,7 +279,7 @@ pub fn from_fragment(link: &str, names: impl Names) -> Result<Document, BadLink>
     };
     match packed::split(fragment) {
         Some((version, content)) => packed::read(version, content),
-        None => readable::read(fragment, &names),
+        None => readable::read(fragment, names, pause).await,
     }
 }
 

@@ -1,5 +1,6 @@
 //! Plays the lines of a text, and refuses those that name a node which the run does not have.
 
+use lightcone_sim::pauses::Pause;
 use lightcone_sim::validate::MAX_UNTIL;
 use lightcone_sim::{NodeId, Ns, ProtocolEntry, Scenario};
 
@@ -8,20 +9,22 @@ use crate::play::{Player, Stuck, too_long};
 use crate::text::{Language, quoted, split_outside_brackets};
 
 /// Plays a whole text's statements. A `Stuck` names one by its position in the list, counted from 1.
-pub(crate) fn play<'a>(
+pub(crate) async fn play<'a>(
     entry: &'a ProtocolEntry,
     scenario: &Scenario,
     statements: &[impl AsRef<str>],
+    pause: Pause<'_>,
 ) -> Result<Player<'a>, Stuck> {
-    let player = play_beginning(entry, scenario, statements)?;
+    let player = play_beginning(entry, scenario, statements, pause).await?;
     player.check_expected(0).map(|()| player)
 }
 
 /// Like `play`, but a line may still wait for the messages of a later one.
-pub(crate) fn play_beginning<'a>(
+pub(crate) async fn play_beginning<'a>(
     entry: &'a ProtocolEntry,
     scenario: &Scenario,
     statements: &[impl AsRef<str>],
+    pause: Pause<'_>,
 ) -> Result<Player<'a>, Stuck> {
     let language = Language { entry, scenario };
     // If the whole text is in capitals, they say nothing about its values.
@@ -40,15 +43,28 @@ pub(crate) fn play_beginning<'a>(
     system.workload.clients = system.workload.clients.max(has_call.into());
 
     let mut player = Player::resume(entry, system, &[Move::of(Deed::Boot)], 0)?;
-    let played = parsed.into_iter().try_for_each(|moves| {
-        // An error in an earlier line comes first, and some are found only when its move ends.
-        let moves = moves.or_else(|stuck| player.finish().and(Err(stuck)))?;
-        push(&mut player, moves)
-    });
-    match played.and_then(|()| player.finish()) {
+    match play_parsed(&mut player, parsed, pause).await {
         Ok(()) => Ok(player),
         Err(stuck) => Err(Stuck { is_at_limit: player.is_at_limit(), ..stuck }),
     }
+}
+
+async fn play_parsed(
+    player: &mut Player<'_>,
+    statements: Vec<Result<Vec<Move>, Stuck>>,
+    pause: Pause<'_>,
+) -> Result<(), Stuck> {
+    let all = statements.len();
+    for (done, moves) in statements.into_iter().enumerate() {
+        pause(done, all).await;
+        // An error in an earlier line comes first, and some are found only when its move ends.
+        let moves = moves.or_else(|stuck| player.finish().and(Err(stuck)))?;
+        push(player, moves)?;
+    }
+
+    player.finish()?;
+    pause(all, all).await;
+    Ok(())
 }
 
 pub(crate) fn push(player: &mut Player<'_>, moves: Vec<Move>) -> Result<(), Stuck> {

@@ -28,11 +28,12 @@ mod text;
 
 use std::fmt;
 
+use lightcone_sim::pauses::{NO_PAUSE, Pause, at_once};
 use lightcone_sim::scenario::Entry;
 use lightcone_sim::scenario::demo::RemarkKind;
 use lightcone_sim::{ProtocolEntry, Scenario};
 
-pub use self::advice::{Checked, check, offers};
+pub use self::advice::{Checked, check, check_with_pauses, offers};
 pub use self::first_line::check_name;
 pub use self::gesture::{Demo, Edit, Gesture, under_way};
 pub use self::model::Fate;
@@ -83,14 +84,29 @@ pub fn read_over(
     registry: &[ProtocolEntry],
     base: Option<&Scenario>,
 ) -> Result<Scenario, BadMoves> {
+    at_once(read_with_pauses(text, registry, base, NO_PAUSE))
+}
+
+/// Like `read_over`, but pauses between the moves.
+pub async fn read_with_pauses(
+    text: &str,
+    registry: &[ProtocolEntry],
+    base: Option<&Scenario>,
+    pause: Pause<'_>,
+) -> Result<Scenario, BadMoves> {
     match Lines::of(text, registry)?.is_puzzle {
         true => Puzzle::read(text)?.start(registry),
-        false => read_demo(text, registry, base),
+        false => read_demo(text, registry, base, pause).await,
     }
 }
 
-/// Like `read_over`, for a text that has no goal.
-fn read_demo(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) -> Result<Scenario, BadMoves> {
+/// Like `read_with_pauses`, for a text that has no goal.
+async fn read_demo(
+    text: &str,
+    registry: &[ProtocolEntry],
+    base: Option<&Scenario>,
+    pause: Pause<'_>,
+) -> Result<Scenario, BadMoves> {
     let lines = Lines::of(text, registry)?;
     let (first, head) = lines.head;
     let (entry, scenario) =
@@ -104,7 +120,8 @@ fn read_demo(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) ->
 
     let numbers: Vec<usize> = [lines.head].iter().chain(&lines.moves).map(|it| it.0).collect();
     let statements: Vec<&str> = lines.moves.iter().map(|it| it.1).collect();
-    let mut player = compile::play(entry, &scenario, &statements)
+    let mut player = compile::play(entry, &scenario, &statements, pause)
+        .await
         .map_err(|stuck| BadMoves::new(numbers[stuck.number], stuck.why))?;
     Ok(player.scenario_with(lines.remarks, &numbers))
 }

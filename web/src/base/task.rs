@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use futures_util::future::{AbortHandle, abortable};
+use futures_util::future::{AbortHandle, LocalBoxFuture, abortable};
 use gloo::timers::future::TimeoutFuture;
 use gloo::utils::document;
 use js_sys::{Function, Promise};
@@ -13,6 +13,10 @@ use crate::base::dom;
 
 /// The page handles no input during a slice.
 const SLICE_MS: f64 = 32.0;
+
+thread_local! {
+    static SLICE_END_MS: Cell<f64> = const { Cell::new(0.0) };
+}
 
 /// Work under way. Dropping this cancels the work at its next pause.
 #[must_use]
@@ -35,16 +39,27 @@ impl Drop for Task {
 /// Divides the work into slices, between which the browser paints and handles input. All jobs share
 /// the slice. If it is over, this calls `before_pause`, yields, and begins the next. Returns the time left in ms.
 pub async fn pause(before_pause: impl FnOnce()) -> f64 {
-    thread_local! {
-        static SLICE_END_MS: Cell<f64> = const { Cell::new(0.0) };
-    }
-
     if dom::ms() >= SLICE_END_MS.get() {
         before_pause();
         yield_to_browser().await;
-        SLICE_END_MS.set(dom::ms() + SLICE_MS);
+        begin_slice();
     }
     SLICE_END_MS.get() - dom::ms()
+}
+
+/// Gives the work that follows a whole slice, so that short work ends without a pause.
+pub fn begin_slice() {
+    SLICE_END_MS.set(dom::ms() + SLICE_MS);
+}
+
+/// Makes a [`Pause`](lightcone_sim::pauses::Pause) that passes the work's percentage to `show` whenever it yields.
+pub fn showing(
+    show: impl Fn(usize) + Clone + 'static,
+) -> impl Fn(usize, usize) -> LocalBoxFuture<'static, ()> {
+    move |done, all| {
+        let show = show.clone();
+        Box::pin(async move { _ = pause(|| show(100 * done / all.max(1))).await })
+    }
 }
 
 async fn yield_to_browser() {

@@ -125,7 +125,7 @@ fn push(doc: &OpenDocument, view_state: &ViewState) {
 }
 
 /// Opens a document in the current history entry. The reader has not seen the one that it replaces, so Back must skip that.
-pub(crate) fn open_in_place(actions: &Actions, opening: Opening) {
+pub(super) fn open_in_place(actions: &Actions, opening: Opening) {
     actions.open_for_reader(opening, next_number(), |doc, view_state| {
         flush();
         let _ = history_replace(doc.number, &write_down(doc, view_state));
@@ -282,14 +282,15 @@ fn navigate(actions: &Actions) {
     let is_kept = stored.is_some();
     let opening =
         stored.map_or_else(|| Opening::Link(fragment.clone()), |stored| Opening::Document(Box::new(stored)));
-    if let Some(moved) = opening.document().ok().and_then(|document| actions.moved(&document)) {
-        let _ = history_replace(moved.0.number, &fragment);
-        return actions.replace(moved);
-    }
-    let (stores, number) = (actions.clone(), number.unwrap_or_else(next_number));
-    let then = Callback::from(move |started| {
-        let _ = history_replace(number, &fragment);
-        stores.replace(with_stored_history(started, is_kept));
-    });
-    actions.load(opening, number, then);
+    let stores = actions.clone();
+    let then = move |document| {
+        let opened = match stores.moved(&document) {
+            Some(moved) => moved,
+            None => with_stored_history(ready(number.unwrap_or_else(next_number), &document)?, is_kept),
+        };
+        let _ = history_replace(opened.0.number, &fragment);
+        stores.replace(opened);
+        Ok(())
+    };
+    actions.read(Rc::new(opening), Box::new(then));
 }

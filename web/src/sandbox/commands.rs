@@ -17,7 +17,7 @@ use crate::sandbox::panels::jump::jump;
 use crate::sandbox::top::chrome::toggle_panels;
 use crate::sandbox::transport::verbs::choose;
 use crate::state::actions::{Actions, Pop};
-use crate::state::doc::{DocumentAction, Intervention, OpenDocument, PresentingAction};
+use crate::state::doc::{DocumentAction, Intervention, OpenDocument, PresentingAction, Wait};
 use crate::state::lecture::{Lecture, PlayerCommand};
 use crate::state::pick::Pick;
 use crate::state::picture::offered;
@@ -112,6 +112,8 @@ pub(crate) fn execute(actions: &Actions, command: Command) {
             // Each press of Escape dismisses only the first of these that applies.
             if pop.is_some() {
                 actions.pop.set(None);
+            } else if matches!(doc.banners.awaited, Some(Wait::Moves(_))) {
+                actions.stop_waiting();
             } else if pick.is_some() {
                 actions.pick.set(None);
             } else if actions.view_state.get().is_answering() {

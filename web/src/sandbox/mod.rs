@@ -23,6 +23,7 @@ pub(crate) mod pointing;
 pub(crate) mod popped;
 pub mod program;
 pub mod puzzle;
+pub(crate) mod reading;
 pub mod rule;
 pub mod sketch;
 mod story;

@@ -3,12 +3,10 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use gloo::timers::callback::Timeout;
 use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
 use lightcone_sim::{Ns, Scenario};
 use serde_json::Value;
-use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::dom;
@@ -16,16 +14,13 @@ use crate::base::hooks::media::{NARROW, STILL, matches};
 use crate::base::store::{Store, Subscription};
 use crate::state::actions::Actions;
 use crate::state::config::Config;
-use crate::state::doc::{BannerAction, DocumentAction, OpenDocument, Retry};
+use crate::state::doc::{BannerAction, DocumentAction, OpenDocument};
 use crate::state::link;
 use crate::state::opening::{self, Opening, Scenes, not_opened, picked};
 use crate::state::pick::Pick;
 use crate::state::preferences::Preferences;
 use crate::state::run::{fitted, is_same_run, protocol};
 use crate::state::view_state::{ViewAction, ViewState};
-
-/// The page says "Loading" after this many ms.
-const SLOW_MS: u32 = 300;
 
 /// Starts a document's run in this browser, and reads its view. The protocol's code must be loaded.
 pub fn ready(number: u32, document: &Document) -> Result<(OpenDocument, ViewState), String> {
@@ -122,59 +117,11 @@ impl Actions {
         self.pick.set(pick);
     }
 
-    fn next_request(&self, is_loading: bool) -> u32 {
-        let scenes = self.scenes.get();
-        self.scenes.set(Scenes { request: scenes.request + 1, is_loading, ..(*scenes).clone() });
-        scenes.request + 1
-    }
-
-    /// Downloads the document's protocol if need be, starts its run, and passes it to `then`. After an error the open document
-    /// stays, and a banner gives the reason.
+    /// Reads a document, starts its run, and passes it to `then`. After an error the open document stays, and a banner
+    /// gives the reason.
     pub(crate) fn load(&self, opening: Opening, number: u32, then: Callback<(OpenDocument, ViewState)>) {
-        let what = match &opening {
-            Opening::Document(_) | Opening::Compared(..) => "This",
-            Opening::Protocol(_) => "This protocol",
-            Opening::Link(_) => "This link",
-            Opening::Moves(_) => "These moves",
-            Opening::File(_) | Opening::Unreadable(_) => "This file",
-        };
-        let actions = self.clone();
-        let start = move |document: Result<Document, String>| match document
-            .and_then(|document| ready(number, &document))
-        {
-            Ok(started) => then.emit(started),
-            Err(bad) => actions.complain(not_opened(what, &bad)),
-        };
-        let wanted = match opening.document() {
-            Ok(document) if !chunk::is_here(&document.scenario) => document.scenario,
-            document => return start(document),
-        };
-        let title = protocol(&wanted.protocol).map_or("", |entry| entry.title);
-        let (actions, request) = (self.clone(), self.next_request(true));
-        spawn_local(async move {
-            let waiting = actions.clone();
-            let slow = Timeout::new(SLOW_MS, move || {
-                // Nothing would remove the banner of a request that another has replaced.
-                if waiting.scenes.get().request == request {
-                    waiting.banner(BannerAction::Await(title));
-                }
-            });
-            let fetched = chunk::fetch(&wanted).await;
-            drop(slow);
-            if actions.scenes.get().request != request {
-                return;
-            }
-            actions.next_request(false);
-            match fetched {
-                // Parse the document again, because a link parses correctly only once its protocol's code is loaded.
-                Ok(()) => start(opening.document()),
-                Err(_) => {
-                    let text =
-                        format!("{title} could not be loaded: a download failed. Nothing else has changed.");
-                    actions.banner(BannerAction::NotLoaded(text, Retry::Open(Rc::new(opening))));
-                }
-            }
-        });
+        let start = move |document| ready(number, &document).map(|started| then.emit(started));
+        self.read(Rc::new(opening), Box::new(start));
     }
 
     /// Opens a document that the reader chose. Calls `before` with the new document just before replacing the current
@@ -185,10 +132,11 @@ impl Actions {
         number: u32,
         before: fn(&OpenDocument, &ViewState),
     ) {
-        let comparison = match &opening {
+        let afterwards = match &opening {
             Opening::Compared(_, other, names) => {
                 Some(DocumentAction::CompareWith(names.clone(), other.clone()))
             }
+            Opening::Noted(_, note) => Some(DocumentAction::Banner(BannerAction::Complain(note.clone()))),
             _ => None,
         };
         let actions = self.clone();
@@ -203,7 +151,7 @@ impl Actions {
             doc.playback.playing &= old.playback.playing;
             before(&doc, &view_state);
             actions.replace((doc, view_state));
-            comparison.iter().for_each(|action| actions.doc.dispatch(action.clone()));
+            afterwards.iter().for_each(|action| actions.doc.dispatch(action.clone()));
         });
         self.load(opening, number, then);
     }
@@ -252,15 +200,27 @@ impl Actions {
         if let Some(moved) = self.moved(&document).filter(|_| !self.config.restarts_scenes) {
             return self.replace(moved);
         }
-        let (actions, number) = (self.clone(), self.doc.get().number + 1);
-        let then = Callback::from(move |(mut doc, view_state): (OpenDocument, ViewState)| {
-            if actions.config.restarts_scenes {
-                // Count the scene as a jump, so that the diagram does not keep its scroll position.
-                doc.playback.gone = number;
+        if chunk::is_here(&document.scenario) {
+            return self.start_scene(&document);
+        }
+        // `load` would do this too, but would pull the code that reads links into the main module.
+        let actions = self.clone();
+        let opening = Rc::new(Opening::Document(Box::new(document.clone())));
+        self.download(document.scenario.clone(), opening, Box::new(move || actions.start_scene(&document)));
+    }
+
+    fn start_scene(&self, document: &Document) {
+        let number = self.doc.get().number + 1;
+        match ready(number, document) {
+            Ok((mut doc, view_state)) => {
+                if self.config.restarts_scenes {
+                    // Count the scene as a jump, so that the diagram does not keep its scroll position.
+                    doc.playback.gone = number;
+                }
+                self.replace((doc, view_state));
             }
-            actions.replace((doc, view_state));
-        });
-        self.load(Opening::Document(Box::new(document)), number, then);
+            Err(why) => self.complain(not_opened("This", &why)),
+        }
     }
 
     /// Whether the last document that was asked for is on the screen.

@@ -4,6 +4,7 @@ use lightcone_formats::checksum::{Seal, SealVerdict};
 use lightcone_formats::link::{self, Document, MAX_LINK, Names, public};
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::{NO_PAUSE, Pause, at_once};
 use lightcone_sim::{Ns, ProtocolEntry, Scenario};
 
 use crate::doc::OpenDocument;
@@ -71,7 +72,12 @@ pub fn is_too_long(fragment: &str) -> bool {
 
 /// Parses a URL or its fragment. Until the protocol's code is loaded, only the protocol name in the result is reliable.
 pub fn from_link(link: &str) -> Result<Document, String> {
-    require_known_protocol(link::from_fragment(link, LoadedProtocols).map_err(|bad| bad.to_string())?)
+    at_once(from_link_with_pauses(link, NO_PAUSE))
+}
+
+pub(crate) async fn from_link_with_pauses(link: &str, pause: Pause<'_>) -> Result<Document, String> {
+    let document = link::from_fragment_with_pauses(link, &LoadedProtocols, pause).await;
+    require_known_protocol(document.map_err(|bad| bad.to_string())?)
 }
 
 /// Parses a scenario file. Until the protocol's code is loaded, omits script entries that give their target by

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use implicit_clone::unsync::IString;
 use lightcone_formats::link::{Document, is_quiet, moves_fragment};
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::Pause;
 use lightcone_sim::{Ns, Scenario};
 
 use crate::doc::OpenDocument;
@@ -28,9 +29,9 @@ pub struct Scenes {
     pub detour: Option<Detour>,
     /// The moment of a lecture's current step, and its sentence.
     pub sentence: Option<(Key, IString)>,
-    /// The number of the latest request to show a document. A download for an older request is discarded.
+    /// The number of the latest request to show a document. The work for an older request is discarded.
     pub request: u32,
-    /// Whether the latest request waits for its protocol's code.
+    /// Whether the latest request waits for its protocol's code, or for its moves to be played.
     pub is_loading: bool,
 }
 
@@ -60,19 +61,35 @@ pub enum Opening {
     Moves(String),
     /// The error from reading a file.
     Unreadable(String),
+    /// Another opening, and a warning to show once its document is open.
+    Noted(Box<Opening>, String),
 }
 
 impl Opening {
-    pub fn document(&self) -> Result<Document, String> {
+    /// Reads the document. Only a text of moves pauses.
+    pub async fn document(&self, pause: Pause<'_>) -> Result<Document, String> {
         match self {
             Opening::Document(document) | Opening::Compared(document, ..) => Ok((**document).clone()),
-            Opening::Link(text) => link::from_link(text),
+            Opening::Link(text) => link::from_link_with_pauses(text, pause).await,
             Opening::Protocol(name) => {
                 link::from_link(&protocol(name).ok_or("there is no such protocol")?.menu_link())
             }
             Opening::File(text) => link::from_file(text),
-            Opening::Moves(text) => link::from_link(&moves_fragment(text)),
+            Opening::Moves(text) => link::from_link_with_pauses(&moves_fragment(text), pause).await,
             Opening::Unreadable(why) => Err(why.clone()),
+            Opening::Noted(opening, _) => Box::pin(opening.document(pause)).await,
+        }
+    }
+
+    /// The subject of a sentence about this opening.
+    pub fn subject(&self) -> &'static str {
+        match self {
+            Opening::Document(_) | Opening::Compared(..) => "This",
+            Opening::Protocol(_) => "This protocol",
+            Opening::Link(_) => "This link",
+            Opening::Moves(_) => "These moves",
+            Opening::File(_) | Opening::Unreadable(_) => "This file",
+            Opening::Noted(opening, _) => opening.subject(),
         }
     }
 }

@@ -7,19 +7,25 @@
 use serde_json::{Map, Number, Value};
 
 use super::builder::HistoryBuilder;
+use super::pace::Pace;
 use super::{BadFile, MAP_VALUES, MAX_VALUES, atoms, cut_note, is_one_record, newlines, shown};
 
 /// The maximum nesting depth, the same as for JSON.
 const MAX_DEPTH: u32 = 127;
 
 /// Reads events, one after another or all in one vector or list. Returns a warning if the text is cut short.
-pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, BadFile> {
+pub(super) async fn read(
+    text: &str,
+    builder: &mut HistoryBuilder,
+    mut pace: Pace<'_>,
+) -> Result<Option<String>, BadFile> {
     let mut reader = Reader::new(text, 1);
     reader.skip();
     let open = reader.peek().filter(|byte| b"[(".contains(byte));
     let opened = reader.line();
     reader.at += usize::from(open.is_some());
     loop {
+        pace.reach(reader.at).await;
         reader.skip();
         let (line, record) = (reader.line(), reader.rest());
         match reader.value(0) {

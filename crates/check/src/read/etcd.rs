@@ -6,18 +6,26 @@ use serde_json::{Map, Value};
 
 use super::builder::HistoryBuilder;
 use super::edn::Reader;
+use super::pace::Pace;
 use super::{BadFile, atoms, cut_note, shown};
 
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// Parses the operations in a log. Returns warnings about skipped lines and a truncated last line.
-pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Vec<String>, BadFile> {
+pub(super) async fn read(
+    text: &str,
+    builder: &mut HistoryBuilder,
+    mut pace: Pace<'_>,
+) -> Result<Vec<String>, BadFile> {
     let (mut operations, mut others) = (0u32, 0u32);
     let (mut first, mut is_maelstrom, mut is_recovering) = (None, false, false);
     let (mut second_test, mut cut, mut have_values) = (None, None, true);
     let unfinished = (!text.ends_with('\n')).then(|| 1 + super::newlines(text.as_bytes()));
     builder.is_bare_log = true;
+    let mut bytes = 0;
     for (line, number) in text.lines().zip(1..) {
+        pace.reach(bytes).await;
+        bytes += line.len() + 1;
         if line.trim().is_empty() {
             continue;
         }

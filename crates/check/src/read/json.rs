@@ -6,17 +6,23 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use super::builder::HistoryBuilder;
+use super::pace::Pace;
 use super::{BadFile, MAP_VALUES, cut_note, is_one_record, newlines, open_note, shown};
 
 const EXAMPLE: &str = r#"{"process":0,"type":"invoke","f":"read","value":null}"#;
 
 /// Reads events. Returns a warning if the text is cut short.
-pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, BadFile> {
+pub(super) async fn read(
+    text: &str,
+    builder: &mut HistoryBuilder,
+    mut pace: Pace<'_>,
+) -> Result<Option<String>, BadFile> {
     if text.trim_start().starts_with('[') {
-        return array(text, builder);
+        return array(text, builder, pace).await;
     }
     let (mut at, mut number) = (0, 1);
     while at < text.len() {
+        pace.reach(at).await;
         let mut end = text[at..].find('\n').map_or(text.len(), |end| at + end);
         let line = &text[at..end];
         if !line.trim().is_empty() {
@@ -60,11 +66,16 @@ fn first_object_length(text: &str) -> Option<usize> {
     Some(end + 1 + text[end + 1..].find('\n').unwrap_or(text.len() - end - 1))
 }
 
-fn array(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, BadFile> {
+async fn array(
+    text: &str,
+    builder: &mut HistoryBuilder,
+    mut pace: Pace<'_>,
+) -> Result<Option<String>, BadFile> {
     let mut at = text.len() - text.trim_start().len();
     let opened = 1 + newlines(&text.as_bytes()[..at]);
     let mut line = opened;
     loop {
+        pace.reach(at).await;
         // Skip the bracket or the comma.
         at += 1;
         let begin = text.len() - text[at..].trim_start().len();

@@ -1,9 +1,11 @@
+use std::cell::RefCell;
 use std::io::Write;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use lightcone_check::read::{self, Format};
 use lightcone_check::{Budget, Data, History, OpStatus, Question, judge, runs, write};
+use lightcone_sim::pauses::{NO_PAUSE, Pause, at_once};
 use lightcone_test_data::{is_sample, sample};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -368,4 +370,31 @@ fn sweep_spoiled_files_are_read_or_refused_in_a_sentence() {
     }
     println!("{refused} refused, {judged} judged");
     assert!(is_sample() || refused > 8_000 && judged > 350, "{refused} refused, {judged} judged");
+}
+
+#[test]
+fn a_long_history_of_any_format_pauses_with_a_growing_share() {
+    let json = |kind| json!({ "process": 0, "type": kind, "f": "write", "value": 1 });
+    let calls = [
+        format!("{}\n{}\n", json("invoke"), json("ok")),
+        "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n"
+            .to_owned(),
+        "INFO  jepsen.util - 0 :invoke :write 1\nINFO  jepsen.util - 0 :ok :write 1\n".to_owned(),
+    ];
+    let mut texts = calls.map(|call| call.repeat(5_000)).to_vec();
+    texts.push(format!("[{}]", texts[0].trim_end().replace('\n', ",")));
+
+    for text in texts {
+        let shares = RefCell::new(Vec::new());
+        let pause: Pause<'_> = &|done, all| {
+            shares.borrow_mut().push(100 * done / all);
+            NO_PAUSE(done, all)
+        };
+        let source = at_once(read::open_with_pauses(text.as_bytes(), None, pause)).unwrap();
+        assert_eq!(source.file.history.operations.len(), 5_000);
+
+        let shares = shares.take();
+        assert!(shares.len() >= 5 && shares.is_sorted_by(|a, b| a < b), "{shares:?}");
+        assert!((80..100).contains(shares.last().unwrap()), "{shares:?}");
+    }
 }

@@ -5,12 +5,12 @@ use std::path::Path;
 use std::rc::Rc;
 
 use lightcone_diagram::{Flow, Rows};
-use lightcone_formats::pause::NO_PAUSE;
 use lightcone_formats::slides::{Deck, SIZE};
 use lightcone_lectures::deck::{MAX_SLIDES, NO_LINKS, Pace, SlideMaker, moments};
 use lightcone_raster::{FONTS, Painter};
 use lightcone_sim::ProtocolEntry;
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::NO_PAUSE;
 use pollster::FutureExt;
 
 use super::draw::{has_ending, screen, warn_of_letters};

@@ -211,7 +211,7 @@ fn the_bundled_fonts_have_the_letters_that_the_manual_promises() {
     let slide = Slide::new("Yêu cầu bỏ phiếu", vec!["ṣẹ ǎ ș ə ɗ ґ қ ἀρχῇ 票".to_owned()]);
     let deck = Deck::new("", lightcone_diagram::Theme::Light, vec![slide]);
     assert_eq!(
-        pollster::block_on(deck.pdf(lightcone_raster::FONTS, lightcone_formats::pause::NO_PAUSE)).1,
+        pollster::block_on(deck.pdf(lightcone_raster::FONTS, lightcone_sim::pauses::NO_PAUSE)).1,
         "票"
     );
 }

@@ -1,5 +1,6 @@
 //! Opens runs of moves.
 
+use lightcone_sim::pauses::{NO_PAUSE, Pause, at_once};
 use lightcone_sim::{ProtocolEntry, Scenario};
 
 use super::{BadLink, Document};
@@ -8,8 +9,16 @@ use crate::text::push_encoded;
 /// Compiles a text of moves into a document. The document opens in the story view, with the protocol's default view
 /// options (`Info::opens_with`).
 pub fn from_moves(text: &str, registry: &[ProtocolEntry]) -> Result<Document, BadLink> {
-    let scenario = lightcone_moves::read(text, registry).map_err(|bad| BadLink::Damaged(bad.to_string()))?;
-    of_moves(scenario, registry)
+    at_once(read(text, registry, NO_PAUSE))
+}
+
+pub(super) async fn read(
+    text: &str,
+    registry: &[ProtocolEntry],
+    pause: Pause<'_>,
+) -> Result<Document, BadLink> {
+    let scenario = lightcone_moves::read_with_pauses(text, registry, None, pause).await;
+    of_moves(scenario.map_err(|bad| BadLink::Damaged(bad.to_string()))?, registry)
 }
 
 /// Like [`from_moves`], for a text that has been compiled.

@@ -2,6 +2,7 @@
 
 use lightcone_sim::Scenario;
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::Pause;
 use lightcone_sim::recorded::SKETCH;
 use lightcone_sim::validate::MAX_SERVERS;
 use lightcone_sim::{Ns, ProtocolEntry, sorted};
@@ -85,7 +86,7 @@ impl Writer {
     }
 }
 
-pub(super) fn read(fragment: &str, names: &dyn Names) -> Result<Document, BadLink> {
+pub(super) async fn read(fragment: &str, names: &dyn Names, pause: Pause<'_>) -> Result<Document, BadLink> {
     let (name, query) = fragment.split_once('?').unwrap_or((fragment, ""));
     let mut pairs = pairs(query)?;
     // Check the version first, since a newer format may give the other keys different meanings.
@@ -97,7 +98,7 @@ pub(super) fn read(fragment: &str, names: &dyn Names) -> Result<Document, BadLin
     let nodes = value_of(&pairs, "nodes").map(server_count).transpose()?;
     let is_tidy = value_of(&pairs, "tidy").is_some();
     let mut document = match take_moves(&name, &mut pairs, names)? {
-        Some(text) => moves::from_moves(&text, &names.protocols())?,
+        Some(text) => moves::read(&text, &names.protocols(), pause).await?,
         None => names.scenario(&name, nodes).ok_or(BadLink::UnknownName(name))?.into(),
     };
 

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lightcone_sim::pauses::Pause;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use pdf_writer::types::{
     ActionType, AnnotationType, CidFontType, FontFlags, LineCapStyle, LineJoinStyle, SystemInfo,
@@ -14,7 +15,6 @@ use ttf_parser::{Face, GlyphId};
 
 use super::{Deck, Role, SIZE};
 use crate::drawing::{Drawing, Form, Paint, Primitive, Rgb, Segment, Style, Text};
-use crate::pause::Pause;
 
 /// Points per px. A page is 160 mm wide, as a Beamer frame in 16:9.
 const POINTS_PER_PX: f32 = 453.543 / SIZE.0 as f32;

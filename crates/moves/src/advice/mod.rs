@@ -14,6 +14,7 @@ mod warnings;
 
 use std::cell::Cell;
 
+use lightcone_sim::pauses::{NO_PAUSE, Pause, at_once};
 use lightcone_sim::scenario::demo::Remark;
 use lightcone_sim::{ProtocolEntry, Scenario};
 
@@ -44,12 +45,23 @@ pub struct Checked {
 /// If `base` is a run of moves of the same protocol, the text is an edit of it: its pinned notes stay. If `base` is an
 /// attempt at a puzzle, then a text of the same protocol that has no goal is another attempt.
 pub fn check(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) -> Checked {
+    at_once(check_with_pauses(text, registry, base, NO_PAUSE))
+}
+
+/// Like [`check`], but pauses between the moves. The count of moves begins again after each bad line.
+pub async fn check_with_pauses(
+    text: &str,
+    registry: &[ProtocolEntry],
+    base: Option<&Scenario>,
+    pause: Pause<'_>,
+) -> Checked {
     if Lines::of(text, registry).is_ok_and(|it| it.is_puzzle) {
-        return check_puzzle(text, registry)
+        return check_puzzle(text, registry, pause)
+            .await
             .unwrap_or_else(|bad| Checked { errors: vec![bad], ..Checked::default() });
     }
 
-    let mut checked = check_demo(text, registry, base);
+    let mut checked = check_demo(text, registry, base, pause).await;
     let has_protocol =
         |base: &&Scenario| checked.scenario.as_ref().is_some_and(|it| it.protocol == base.protocol);
     let base = base.filter(has_protocol).filter(|base| base.has_moves());
@@ -63,18 +75,24 @@ pub fn check(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) ->
     checked
 }
 
-fn check_puzzle(text: &str, registry: &[ProtocolEntry]) -> Result<Checked, BadMoves> {
+async fn check_puzzle(text: &str, registry: &[ProtocolEntry], pause: Pause<'_>) -> Result<Checked, BadMoves> {
     let mut puzzle = Puzzle::read(text)?;
-    let mut checked = check_demo(&puzzle.worked(), registry, None);
+    let mut checked = check_demo(&puzzle.worked(), registry, None, pause).await;
     if checked.scenario.is_some() {
         checked.scenario = Some(puzzle.start(registry)?);
     }
     Ok(checked)
 }
 
-fn check_demo(text: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) -> Checked {
+async fn check_demo(
+    text: &str,
+    registry: &[ProtocolEntry],
+    base: Option<&Scenario>,
+    pause: Pause<'_>,
+) -> Checked {
     let mut checked = Checked::default();
-    let Some(Mended { mut player, lines, remarks }) = mend(text, registry, base, &mut checked) else {
+    let Some(Mended { mut player, lines, remarks }) = mend(text, registry, base, &mut checked, pause).await
+    else {
         return checked;
     };
     let warnings = warnings::of(&player).into_iter().map(|(number, why)| BadMoves::new(lines[number], why));
@@ -93,11 +111,12 @@ struct Mended<'a> {
 
 /// Adds the text's errors to `checked`. `None` if no moves are played: no run starts, the protocol's code is not loaded,
 /// or the text names an example.
-fn mend<'a>(
+async fn mend<'a>(
     text: &str,
     registry: &'a [ProtocolEntry],
     base: Option<&Scenario>,
     checked: &mut Checked,
+    pause: Pause<'_>,
 ) -> Option<Mended<'a>> {
     let whole = Lines::of(text, registry).map_err(|bad| checked.errors.push(bad)).ok()?;
     let head = whole.head;
@@ -125,7 +144,7 @@ fn mend<'a>(
     let mut own: Vec<(String, (usize, &str))> = moves.into_iter().map(|it| (it.1.to_owned(), it)).collect();
     while checked.errors.len() < MAX_ERRORS {
         let words: Vec<&String> = own.iter().map(|(words, _)| words).collect();
-        let stuck = match compile::play(entry, &scenario, &words) {
+        let stuck = match compile::play(entry, &scenario, &words, pause).await {
             Ok(player) => {
                 checked.errors.sort_by_key(|bad| bad.line);
                 let lines = [head.0].into_iter().chain(own.iter().map(|(_, typed)| typed.0)).collect();
@@ -143,7 +162,7 @@ fn mend<'a>(
 
         let mut nearest = Vec::new();
         if own[index].0 == typed.1 {
-            let before = compile::play_beginning(entry, &scenario, &words[..index]).ok();
+            let before = compile::play_beginning(entry, &scenario, &words[..index], pause).await.ok();
             nearest.extend(before.iter().flat_map(|player| nearest::lines(player, typed.1, &trials)));
             checked.errors.push(error(text, typed, stuck.why, nearest.iter().cloned()));
         }

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use lightcone_sim::pauses::Pause;
 use lightcone_sim::session::Condition;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::{NodeId, ProtocolEntry, Scenario};
@@ -19,11 +20,18 @@ const MAX_SERVERS: usize = 9;
 
 /// Whole lines that apply after the lines `above`, and that have the words `typed` so far. A word may be unfinished. If
 /// `typed` is a move with a comma, the lines add a clause to it.
-pub fn offers(above: &str, typed: &str, registry: &[ProtocolEntry], base: Option<&Scenario>) -> Vec<String> {
+pub async fn offers(
+    above: &str,
+    typed: &str,
+    registry: &[ProtocolEntry],
+    base: Option<&Scenario>,
+    pause: Pause<'_>,
+) -> Vec<String> {
     if statements(above).next().is_none() {
         return first_lines(typed, registry, base);
     }
-    let Some(mended) = mend(above, registry, base, &mut Checked::default()) else { return Vec::new() };
+    let mended = mend(above, registry, base, &mut Checked::default(), pause).await;
+    let Some(mended) = mended else { return Vec::new() };
     let player = &mended.player;
     let typed = match statements(typed).collect::<Vec<_>>()[..] {
         [] if typed.trim().is_empty() => "",

@@ -8,6 +8,7 @@ mod attempt;
 mod fault;
 mod lines;
 
+use lightcone_sim::pauses::{NO_PAUSE, at_once};
 use lightcone_sim::scenario::demo::PuzzleText;
 use lightcone_sim::{ProtocolEntry, Scenario};
 
@@ -119,7 +120,7 @@ impl Puzzle {
 
     /// The run in which the solver has made no move yet. Sets the par to the length of the solution, if there is one.
     pub fn start(&mut self, registry: &[ProtocolEntry]) -> Result<Scenario, BadMoves> {
-        let start = read_demo(&self.given(), registry, None)?;
+        let start = read_part(&self.given(), registry)?;
         let entry = registry.iter().find(|entry| entry.name == start.protocol);
         let Some(entry) = entry.filter(|entry| entry.carried(&start.params).is_loaded) else {
             return Ok(start);
@@ -130,7 +131,7 @@ impl Puzzle {
         }
 
         if let Some(line) = self.line_of(Line::Solution) {
-            let solved = read_demo(&self.worked(), registry, None)?;
+            let solved = read_part(&self.worked(), registry)?;
             let moves = OwnMove::all(&start, &solved, entry).map_err(|why| BadMoves::new(line, why))?;
             let count = moves.iter().map(|it| it.count).sum();
             if let Some(line) = self.line_of(Line::Par).filter(|_| count != self.par) {
@@ -149,13 +150,13 @@ impl Puzzle {
         let given = self.given();
         let renumbered =
             |bad: BadMoves| BadMoves { line: bad.line.saturating_sub(given.lines().count()), ..bad };
-        let scenario = read_demo(&format!("{given}{moves}"), registry, None).map_err(renumbered)?;
+        let scenario = read_part(&format!("{given}{moves}"), registry).map_err(renumbered)?;
         Ok(self.carried_by(scenario, false))
     }
 
     /// The run with the solution of `whole`, which is this puzzle or its author's copy.
     pub fn with_solution_of(&self, whole: &Puzzle, registry: &[ProtocolEntry]) -> Result<Scenario, BadMoves> {
-        Ok(self.carried_by(read_demo(&whole.worked(), registry, None)?, true))
+        Ok(self.carried_by(read_part(&whole.worked(), registry)?, true))
     }
 
     pub(crate) fn carried_by(&self, mut scenario: Scenario, is_given_away: bool) -> Scenario {
@@ -175,4 +176,9 @@ impl Puzzle {
             .flat_map(|(line, text)| [if is_kept(*line) { text.as_str() } else { "" }, "\n"])
             .collect()
     }
+}
+
+/// Compiles some of a puzzle's lines, without its goal.
+fn read_part(text: &str, registry: &[ProtocolEntry]) -> Result<Scenario, BadMoves> {
+    at_once(read_demo(text, registry, None, NO_PAUSE))
 }

@@ -1,11 +1,16 @@
 //! The text never guesses: it refuses or warns, and all that it recommends works.
 
-use lightcone_moves::{BadMoves, Checked, Demo, Gesture, offers};
+use lightcone_moves::{BadMoves, Checked, Demo, Gesture};
 use lightcone_protocols::{all, find};
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::{NO_PAUSE, at_once};
 use lightcone_sim::{Action, NodeId, Scenario};
 
 use crate::{read, run, write};
+
+fn offers(above: &str, typed: &str) -> Vec<String> {
+    at_once(lightcone_moves::offers(above, typed, all(), None, NO_PAUSE))
+}
 
 fn check(text: &str) -> Checked {
     lightcone_moves::check(&text.replace("; ", "\n"), all(), None)
@@ -244,13 +249,13 @@ fn the_offers_have_this_protocol_s_calls_timers_and_messages() {
         ("paxos", "propose tea at A, its acc", "propose tea at A, its accept lost"),
         ("2pc\ntransact at A", "A crashes after", "A crashes after B's yes to A arrives"),
     ] {
-        let lines = offers(above, typed, all(), None);
+        let lines = offers(above, typed);
         assert!(lines.iter().any(|line| line == offered), "{typed}: {lines:?}");
         for line in lines {
             read(&format!("{above}\n{line}"));
         }
     }
-    assert_eq!(offers("raft", "A recov", all(), None), [""; 0]);
+    assert_eq!(offers("raft", "A recov"), [""; 0]);
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use lightcone_exercises::{Assignment, Grader, Part};
 use lightcone_protocols::chunk;
+use lightcone_sim::pauses::NO_PAUSE;
 use lightcone_web::state::code;
 use lightcone_web::state::opening::Opening;
 
@@ -42,7 +43,7 @@ pub async fn validate(homework: &Assignment) -> Result<(), String> {
 async fn fetch_code(homework: &Assignment) -> Result<(), &'static str> {
     for puzzle in homework.puzzles() {
         // Validation reports an error in the text, with its place.
-        let Ok(start) = Opening::Moves(puzzle.given()).document() else { continue };
+        let Ok(start) = Opening::Moves(puzzle.given()).document(NO_PAUSE).await else { continue };
         let fetched = chunk::fetch(&start.scenario).await;
         fetched.map_err(|_| "A puzzle's protocol could not be loaded. Reload to try again.")?;
     }

@@ -19,7 +19,6 @@ use std::rc::Rc;
 use lightcone_formats::import::{Parser, preview};
 use lightcone_formats::link::MAX_FILE;
 use lightcone_lectures::{Lecture, ROUTE};
-use lightcone_protocols::chunk;
 use web_sys::File;
 use yew::platform::spawn_local;
 use yew::prelude::*;
@@ -205,17 +204,11 @@ async fn ours(actions: &Actions, files: &[File], opening: impl FnOnce(String) ->
     };
     let note = text.as_deref().ok().and_then(lightcone_decode::markdown::further_blocks);
     let opening = text.map_or_else(Opening::Unreadable, opening);
-    // With its protocol's code at hand, the run opens at once, and does not erase the note.
-    if note.is_some()
-        && let Ok(document) = opening.document()
-    {
-        let _ = chunk::fetch(&document.scenario).await;
-    }
     actions.pop.set(None);
-    actions.open.emit(opening);
-    if let Some(note) = note {
-        actions.complain(format!("{}: {note}.", files[0].name()));
-    }
+    actions.open.emit(match note {
+        Some(note) => Opening::Noted(Box::new(opening), format!("{}: {note}.", files[0].name())),
+        None => opening,
+    });
 }
 
 async fn all(files: &[File]) -> Result<String, String> {

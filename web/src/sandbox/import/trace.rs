@@ -3,11 +3,10 @@
 use lightcone_formats::import::Kind;
 use yew::prelude::*;
 
-use crate::base::icons::Sign;
-use crate::base::parts::button::Button;
 use crate::sandbox::import::job::{How, ReadStatus, use_reading};
 use crate::sandbox::import::log::name;
 use crate::sandbox::import::open::{Wanted, use_open};
+use crate::sandbox::parts::reading::reading_sheet;
 use crate::state::actions::{ImportTarget, use_actions};
 
 #[derive(Clone, Properties, PartialEq)]
@@ -45,11 +44,5 @@ pub fn Trace(props: &TraceProps) -> Html {
         ReadStatus::Reading(percent) => *percent,
         _ => 100,
     };
-    html! {
-        <div class="sheet reading" role="dialog" aria-label={format!("Reading {name}")} data-sheet="trace">
-            <p role="status">{ if percent < 100 { format!("Reading {name}: {percent} %") } else { format!("Putting {name} in order…") } }</p>
-            <progress max="100" value={percent.to_string()} aria-label="Reading" />
-            { Button::new(Sign::Cross, "Cancel", actions.popping(None)).worded().hint("Esc").html() }
-        </div>
-    }
+    reading_sheet(&actions, &name, percent as usize)
 }

@@ -4,12 +4,13 @@
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use gloo::timers::callback::Timeout;
+use gloo::timers::future::TimeoutFuture;
 use lightcone_moves::{BadMoves, offers};
 use lightcone_sim::Scenario;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
+use crate::base::task::{self, Task};
 use crate::state::run::protocols;
 
 /// The delay from a keystroke to the offers. Each offer has been played, which takes time in a long run.
@@ -43,12 +44,14 @@ pub(super) fn use_offers(text: String, line: usize, base: &Rc<Scenario>) -> UseS
         let offered = offered.setter();
         move |now| {
             let (text, line, base) = now.clone();
-            let timer = Timeout::new(OFFERS_MS, move || {
+            let search = Task::spawn(async move {
+                TimeoutFuture::new(OFFERS_MS).await;
                 let above: String = text.split_inclusive('\n').take(line - 1).collect();
                 let typed = text.split('\n').nth(line - 1).unwrap_or_default();
-                offered.set(Offers { line, moves: offers(&above, typed, &protocols(), Some(&base)) });
+                let moves = offers(&above, typed, &protocols(), Some(&base), &task::showing(|_| ())).await;
+                offered.set(Offers { line, moves });
             });
-            move || drop(timer)
+            move || drop(search)
         }
     });
     offered

@@ -1,8 +1,9 @@
 //! An editor for the run's moves as text. The run is recomputed as the reader types.
 
-use gloo::timers::callback::Timeout;
+use gloo::timers::future::TimeoutFuture;
 use lightcone_moves::{
-    BadMoves, check, has_random_delays, line_of_move, public_text, tidy, with_random_delays, write,
+    BadMoves, check_with_pauses, has_random_delays, line_of_move, public_text, tidy, with_random_delays,
+    write,
 };
 use lightcone_protocols::chunk;
 use lightcone_sim::Scenario;
@@ -15,6 +16,7 @@ use crate::base::hooks::store::use_store;
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::style;
+use crate::base::task::{self, Task};
 use crate::sandbox::parts::lines::Lines;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::doc::Editing;
@@ -78,8 +80,8 @@ pub(crate) fn Editor() -> Html {
     use_effect_with((draft.as_ref().map(|draft| draft.text.clone()), (*fetched).clone()), {
         let player = Player { actions: actions.clone(), draft: state.setter(), fetched: fetched.setter() };
         move |(text, _)| {
-            let timer = text.clone().map(|text| Timeout::new(TYPING_MS, move || player.play(text)));
-            move || drop(timer)
+            let playing = text.clone().map(|text| Task::spawn(player.play(text)));
+            move || drop(playing)
         }
     });
 
@@ -148,16 +150,25 @@ struct Player {
 }
 
 impl Player {
-    /// Replaces the run with the text's moves. If the text has an error, the run is left unchanged.
-    fn play(self, text: String) {
+    /// Replaces the run with the text's moves, once the reader has stopped typing. If the text has an error, the run is
+    /// left unchanged.
+    async fn play(self, text: String) {
+        TimeoutFuture::new(TYPING_MS).await;
         let actions = &self.actions;
         let old = actions.doc.get().scenario.clone();
-        let checked = check(&text, &protocols(), Some(&old));
+        let pause = task::showing(|_| ());
+        task::begin_slice();
+        let checked = check_with_pauses(&text, &protocols(), Some(&old), &pause).await;
 
         match checked.scenario {
             Some(new) if !chunk::is_here(&new) => return self.fetch(new),
             Some(new) if new.protocol != old.protocol || !Editing::of(&new).has_text => {
-                actions.open.emit(Opening::Moves(text.clone()))
+                // A document that has been read opens at once, so the draft below belongs to its run.
+                let read = Opening::Moves(text.clone()).document(&pause).await;
+                actions
+                    .open
+                    .emit(read.map_or_else(Opening::Unreadable, |it| Opening::Document(Box::new(it))));
+                actions.view_state.dispatch(ViewAction::Text(true));
             }
             Some(new) if new != *old => {
                 let end = Key::end_of(new.until);

@@ -5,4 +5,5 @@ pub mod fold;
 pub mod kept_list;
 pub mod lines;
 pub(crate) mod pop;
+pub mod reading;
 pub(crate) mod unfold;

@@ -6,7 +6,7 @@ use crate::base::icons::{Sign, icon};
 use crate::base::parts::button::Button;
 use crate::base::parts::retry::Retry;
 use crate::state::actions::Actions;
-use crate::state::doc::{self, BannerAction, Banners, DocumentAction, OpenDocument, PresentingAction};
+use crate::state::doc::{self, BannerAction, Banners, DocumentAction, OpenDocument, PresentingAction, Wait};
 use crate::state::view_state::{ViewAction, ViewState};
 use crate::state::words;
 
@@ -23,7 +23,7 @@ pub fn banners(actions: &Actions, doc: &OpenDocument) -> Html {
                 { Button::new(Sign::Cross, "Dismiss", actions.on_document_action(DocumentAction::Banner(BannerAction::Dismiss))).class("quiet").html() }
             </div>
             <div class="banner" role="status" hidden={awaited.is_none()}>
-                <span class="banner-text">{ awaited.map(|title| format!("Loading {title}…")).unwrap_or_default() }</span>
+                { waiting(actions, *awaited) }
             </div>
             <div class="banner left" role="status" hidden={left.is_none()}>
                 <span class="banner-text">{ left.map(|title| format!("The run of “{title}” is kept, with your edits.")).unwrap_or_default() }</span>
@@ -42,6 +42,24 @@ pub fn banners(actions: &Actions, doc: &OpenDocument) -> Html {
         </div>
     };
     html! { <>{ question }{ notices }</> }
+}
+
+fn waiting(actions: &Actions, wait: Option<Wait>) -> Html {
+    let text = match wait {
+        Some(Wait::Code(title)) => format!("Loading {title}…"),
+        Some(Wait::Moves(_)) => "Playing the moves…".to_owned(),
+        None => String::new(),
+    };
+    let actions = actions.clone();
+    html! {
+        <>
+            <span class="banner-text">{ text }</span>
+            if let Some(Wait::Moves(percent)) = wait {
+                <progress max="100" value={percent.to_string()} aria-label="Playing the moves" />
+                { Button::new(Sign::Cross, "Cancel", Callback::from(move |_| actions.stop_waiting())).worded().hint("Esc").html() }
+            }
+        </>
+    }
 }
 
 /// Names the lanes that the reader has hidden, with the way back. A scene hides lanes too, and has its own button.

@@ -1,4 +1,4 @@
-//! The banners over the diagram: an error, a download that takes long, and the way back to the previous document.
+//! The banners over the diagram: an error, a document that takes long to open, and the way back to the previous document.
 //!
 //! A banner is about the document as it was when the banner appeared. So it goes with any edit, undo or redo, and when
 //! the reader returns to the document from another one.
@@ -12,12 +12,20 @@ use crate::opening::Opening;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Banners {
     pub trouble: Option<Trouble>,
-    /// The title of a protocol that is downloading for another document.
-    pub awaited: Option<&'static str>,
+    pub awaited: Option<Wait>,
     /// The protocol title of the edited document that this one replaced.
     pub left: Option<&'static str>,
     /// The number of errors so far.
     errors: u32,
+}
+
+/// What another document waits for before it opens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Wait {
+    /// The download of the protocol, or the part of the page, with this title.
+    Code(&'static str),
+    /// Its moves, of which this percentage has been played.
+    Moves(usize),
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -42,8 +50,8 @@ pub enum Retry {
 pub enum BannerAction {
     /// Displays an error.
     Complain(String),
-    /// Reports that the protocol with this title is downloading.
-    Await(&'static str),
+    /// Reports what another document waits for, or that none waits.
+    Await(Option<Wait>),
     /// Displays an error about a failed download.
     NotLoaded(String, Retry),
     /// Clears the error.
@@ -56,7 +64,7 @@ impl Banners {
     pub(super) fn apply(&mut self, action: BannerAction) {
         match action {
             BannerAction::Complain(text) => self.complain(text, None),
-            BannerAction::Await(title) => self.awaited = Some(title),
+            BannerAction::Await(wait) => self.awaited = wait,
             BannerAction::NotLoaded(text, retry) => self.complain(text, Some(retry)),
             BannerAction::Dismiss => self.trouble = None,
             BannerAction::Forget => self.left = None,
@@ -75,7 +83,7 @@ impl Banners {
         self.trouble.iter_mut().for_each(|trouble| trouble.is_about_playhead = true);
     }
 
-    /// Removes the banners about a scenario that has been replaced. A download goes on.
+    /// Removes the banners about a scenario that has been replaced. The wait for another document goes on.
     pub(super) fn outdate(&mut self) {
         self.trouble = None;
         self.left = None;

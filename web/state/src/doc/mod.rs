@@ -32,7 +32,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::demo::Narration;
 use lightcone_sim::{Action, NodeId, Ns, Scenario};
 
-pub use self::banners::{BannerAction, Banners, Retry};
+pub use self::banners::{BannerAction, Banners, Retry, Wait};
 use self::computing::Pending;
 pub use self::editing::Editing;
 pub use self::intervention::{Fault, Intervention};

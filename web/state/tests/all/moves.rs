@@ -3,6 +3,7 @@
 use lightcone_moves::{Fate, Gesture};
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::{NO_PAUSE, at_once};
 use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use lightcone_test_data::input_text;
 use lightcone_web_state::calls::verbs;
@@ -15,7 +16,8 @@ use crate::reader::{A, B, C, Reader, assert_says};
 
 impl Reader {
     pub fn of_moves(text: &str) -> Reader {
-        let mut reader = Reader::with_clock(&Opening::Moves(text.to_owned()).document().unwrap(), || 0.0);
+        let mut reader =
+            Reader::with_clock(&at_once(Opening::Moves(text.to_owned()).document(NO_PAUSE)).unwrap(), || 0.0);
         reader.press(DocumentAction::WantStory(true));
         reader
     }

@@ -2,6 +2,7 @@
 
 use lightcone_formats::link::{Document, to_json};
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::{NO_PAUSE, at_once};
 use lightcone_sim::{Action, Ns};
 use lightcone_web_state::link;
 use lightcone_web_state::opening::{self, Opening};
@@ -17,7 +18,8 @@ fn edited_raft() -> Document {
 
 #[track_caller]
 fn assert_refused(opening: Opening, reason: &str) {
-    let started = opening.document().and_then(|document| opening::start(2, &document, || 0.0, false));
+    let started =
+        at_once(opening.document(NO_PAUSE)).and_then(|document| opening::start(2, &document, || 0.0, false));
     let banner = opening::not_opened("This link", &started.unwrap_err());
     assert_says(&banner, reason);
     let longest = if matches!(opening, Opening::Link(_)) { 400 } else { 500 };

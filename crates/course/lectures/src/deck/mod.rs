@@ -21,10 +21,10 @@ use std::rc::Rc;
 use lightcone_diagram::Theme;
 use lightcone_formats::link::public::{self, Withheld};
 use lightcone_formats::link::{self, Document};
-use lightcone_formats::pause::{NO_PAUSE, Pause};
 use lightcone_formats::slides::Slide;
 use lightcone_labs::{Claim, Lab};
 use lightcone_sim::order::Key;
+use lightcone_sim::pauses::{NO_PAUSE, Pause};
 use lightcone_sim::{Ns, ProtocolEntry, Session};
 
 pub use self::run::{MAX_SLIDES, Pace, moments};

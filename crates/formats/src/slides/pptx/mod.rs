@@ -10,10 +10,10 @@ mod shapes;
 use std::error::Error;
 
 use lightcone_diagram::escape_markup;
+use lightcone_sim::pauses::Pause;
 
 use self::shapes::{ShapeTree, emu};
 use super::{Deck, SIZE, Slide};
-use crate::pause::Pause;
 use crate::zip::Archive;
 
 const PACKAGE: &str = "http://schemas.openxmlformats.org/package/2006";

@@ -9,15 +9,17 @@ use gloo::file::Blob;
 use lightcone_check::assumptions::Guess;
 use lightcone_check::read::{self, Fault, Lanes, Source};
 use lightcone_check::runs::RunHistory;
-use yew::platform::spawn_local;
+use lightcone_sim::pauses::Pause;
 use yew::prelude::*;
 
 use crate::base::icons::Sign;
 use crate::base::parts::button::Button;
 use crate::base::style;
+use crate::base::task::{self, Task};
 use crate::sandbox::panels::consistency::file::bars::Bars;
 use crate::sandbox::panels::consistency::verdicts::Judged;
 use crate::sandbox::panels::consistency::{CSS, labels};
+use crate::sandbox::parts::reading::reading_sheet;
 use crate::state::actions::{Actions, use_actions};
 use crate::state::doc::DocumentAction;
 use crate::state::verdict::{Chosen, SharedHistory};
@@ -37,14 +39,16 @@ pub struct FileProps {
 pub fn File(props: &FileProps) -> Html {
     let actions = use_actions();
     let observed = use_state_eq(|| None::<ViewProps>);
+    let percent = use_state_eq(|| 0);
     use_effect_with(props.file.clone(), {
+        let percent = percent.setter();
         let (actions, set) = (actions.clone(), observed.setter());
         let text_px = props.text_px;
         move |file: &web_sys::File| {
             actions.doc.dispatch(DocumentAction::Pause);
             let file = file.clone();
-            spawn_local(async move {
-                match opened(&file).await {
+            let reading = Task::spawn(async move {
+                match opened(&file, &task::showing(move |done| percent.set(done))).await {
                     Ok(Source {
                         file: read::File { history, .. }, faults, lanes, notes, guesses, ..
                     }) => {
@@ -66,17 +70,16 @@ pub fn File(props: &FileProps) -> Html {
                     }
                 }
             });
+            move || drop(reading)
         }
     });
     match &*observed {
-        None => {
-            html! { <p key="reading" class="sheet" role="status">{ format!("Reading {}…", props.file.name()) }</p> }
-        }
+        None => reading_sheet(&actions, &props.file.name(), *percent),
         Some(view) => html! { <View key="view" text_px={props.text_px} ..view.clone() /> },
     }
 }
 
-async fn opened(file: &web_sys::File) -> Result<Source, String> {
+async fn opened(file: &web_sys::File, pause: Pause<'_>) -> Result<Source, String> {
     if file.size() > LARGEST {
         return Err("it is larger than the 128 MB that this page reads".to_owned());
     }
@@ -84,10 +87,12 @@ async fn opened(file: &web_sys::File) -> Result<Source, String> {
     let bytes = gloo::file::futures::read_as_bytes(&blob)
         .await
         .map_err(|_| "the browser cannot read it".to_owned())?;
-    let source = read::open(&bytes, None).map_err(|bad| bad.to_string())?;
+    let source = read::open_with_pauses(&bytes, None, pause).await.map_err(|bad| bad.to_string())?;
     if source.file.history.operations.is_empty() {
         return Err("it has no client operations".to_owned());
     }
+    // Drawing the history takes a slice of its own.
+    pause(1, 1).await;
     Ok(source)
 }
 

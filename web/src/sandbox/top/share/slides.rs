@@ -224,10 +224,10 @@ impl Job {
         })
     }
 
-    /// The job's [`Pause`](lightcone_formats::pause::Pause).
+    /// The job's [`Pause`](lightcone_sim::pauses::Pause).
     fn pause(&self, done: usize, all: usize) -> LocalBoxFuture<'static, ()> {
         let percent = self.percent.clone();
-        Box::pin(async move { _ = task::pause(|| percent.set(100 * done / all.max(1))).await })
+        task::showing(move |new| percent.set(new))(done, all)
     }
 
     /// Builds and downloads the slides. Returns the status message to show afterwards.
