@@ -33,12 +33,12 @@
   // Asked for before the chunks, which cannot start without it.
   const program = one || Promise.all([import(script.href), fetch(document.getElementById("page-wasm").href)]);
 
-  // The labs, the welcome and each protocol but the first are chunks. Those that the address needs are fetched along with
-  // the rest.
+  // Each route but the welcome, and each protocol but the first, is a chunk. Those that the address needs are fetched along
+  // with the rest.
   const isLabs = "labs" in document.documentElement.dataset;
-  const run = location.hash || parent !== self ? `run_${location.hash.slice(1).split("?")[0]}` : "welcome";
+  const run = [...(embedded ? ["embed", "time_axis"] : ["sandbox"]), `run_${location.hash.slice(1).split("?")[0]}`];
   const { lab, protocol } = document.getElementById("starting")?.dataset ?? {};
-  const asked = isLabs ? ["labs", `run_${protocol}`] : [run];
+  const asked = isLabs ? ["labs", "time_axis", `run_${protocol}`] : location.hash || parent !== self ? run : [];
   const chunks = one ? [] : script.dataset.chunks?.split(" ").map((names) => names.split("+"));
   const parts = new Set(chunks?.filter(([name]) => asked.includes(name)).flat());
   const files = [...parts].map((name) => script.href.replace(/\.js$/, `-${name}.wasm`));

@@ -31,6 +31,8 @@ const MAX_DOWNLOADS = 6;
 const PROGRESS_INTERVAL = 500;
 /** A cache has an entry at this address if the reader wants everything. */
 const WANTS_ALL = `${ROOT}wants-all`;
+/** The files of the chunks that are kept even if unused, because the page is of little use without them. */
+const ESSENTIAL = /-(sandbox|time_axis)(-[\w-]+)?\.wasm$/;
 const HASH = /-[\da-f]{16}/;
 
 const PAGES = Object.keys(FILES).map((folder) => ROOT + folder);
@@ -97,7 +99,7 @@ async function fetchPage(page) {
  * @param {(url: string) => boolean} isWanted
  */
 async function keep(isWanted) {
-  const queue = PARTS.filter(isWanted).values();
+  const queue = PARTS.filter((url) => isWanted(url) || ESSENTIAL.test(url)).values();
   let hasFailed = false;
   const keepNext = async () => {
     for (const url of queue) await keepPart(url).catch(() => (hasFailed = true));

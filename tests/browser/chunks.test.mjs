@@ -7,7 +7,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { inFirefox, root } from "./browser.mjs";
-import { chooseProtocol, firstScreen, openProtocol, playhead, press, protocolButton, ready, setGoing, until } from "./hands.mjs";
+import { chooseProtocol, drop, firstScreen, openProtocol, playhead, press, protocolButton, ready, setGoing, trouble, until } from "./hands.mjs";
 import { address, open, sweep } from "./harness.mjs";
 
 /** A page that notes which chunks it asks for, and that can be kept from getting one. */
@@ -96,21 +96,21 @@ test("a protocol that cannot be fetched is told of, the run stays, and a second 
   const before = await playhead(page);
   await lose("run_paxos");
   await chooseProtocol(page, "Paxos");
-  const trouble = page.getByRole("alert").filter({ hasText: "Paxos could not be loaded" });
-  await trouble.waitFor();
+  const alert = page.getByRole("alert").filter({ hasText: "Paxos could not be loaded" });
+  await alert.waitFor();
   assert.equal(await protocolButton(page).getAttribute("value"), "raft");
   assert.deepEqual(await playhead(page), before);
   await shot("chunk-lost");
 
   const refused = page.waitForEvent("requestfailed", (request) => request.url().endsWith("-run_paxos.wasm"));
-  await trouble.getByRole("button", { name: "Try again" }).click();
+  await alert.getByRole("button", { name: "Try again" }).click();
   await refused;
-  await trouble.waitFor();
+  await alert.waitFor();
   find("run_paxos");
-  await trouble.getByRole("button", { name: "Try again" }).click();
+  await alert.getByRole("button", { name: "Try again" }).click();
   await page.waitForURL(/#paxos/);
   await ready(page);
-  await trouble.waitFor({ state: "hidden" });
+  await alert.waitFor({ state: "hidden" });
   await page.goBack();
   await page.waitForURL(/#raft/);
   await ready(page);
@@ -162,4 +162,59 @@ test("the usual Raft run counts as checked only once the checkers have judged it
   assert.equal(await checked.count(), 0);
   release();
   await checked.waitFor();
+});
+
+test("the welcome plays without a chunk, and a link fetches the sandbox along with the page", async (t) => {
+  const { page, asked, go } = await watched(t);
+  await go("");
+  await page.getByRole("button", { name: "Crash the leader" }).click();
+  await page.getByText("wins an election").waitFor();
+  assert.deepEqual(asked, ["bg"]);
+
+  await go("about:blank");
+  await page.route("**/*_bg.wasm", () => {});
+  const chunk = page.waitForRequest(/-sandbox\.wasm/);
+  await page.goto(new URL("#raft", await address()).href, { waitUntil: "commit" });
+  await chunk;
+});
+
+test("the welcome stays if the sandbox cannot be fetched for a file, and a second drop opens the file", async (t) => {
+  const { page, lose, find, go } = await watched(t, [...LOST, /-sandbox\.wasm/]);
+  await lose("sandbox");
+  await go("");
+  await page.locator(".demo svg.body").waitFor();
+  await drop(page, "a.moves", "paxos\npropose tea at A\n");
+  assert.match(await trouble(page), /^The sandbox could not be loaded/);
+  assert.equal(new URL(page.url()).hash, "");
+
+  find("sandbox");
+  await drop(page, "a.moves", "paxos\npropose tea at A\n");
+  await page.locator("button[name=protocol][value=paxos]").waitFor();
+});
+
+test("a link from the welcome whose sandbox cannot be fetched opens when it is tried again", async (t) => {
+  const { page, lose, find, go } = await watched(t, [...LOST, /-sandbox\.wasm/]);
+  await lose("sandbox");
+  await go("");
+  await page.getByRole("link", { name: "Open the sandbox" }).click();
+  await page.getByRole("status").getByText("The sandbox could not be loaded").waitFor();
+
+  find("sandbox");
+  await page.getByRole("button", { name: "Try again" }).click();
+  await page.locator("button[name=protocol][value=raft]").waitFor();
+});
+
+test("a story needs no time axis, and all messages are drawn once its code can be fetched", async (t) => {
+  const { page, shot, asked, lose, find, go } = await watched(t, [...LOST, /-time_axis\.wasm/]);
+  await lose("time_axis");
+  await go("#raft?t=1s&view.story=true");
+  await page.locator(".pane.story svg.body").waitFor();
+  assert.ok(!asked.includes("time_axis"), `${asked}`);
+
+  await page.evaluate(() => void (location.hash = "raft?t=1s&view.story=false"));
+  await page.locator(".pane").getByText("could not be loaded").waitFor();
+  await shot("axis-lost");
+  find("time_axis");
+  await page.getByRole("button", { name: "Try again" }).click();
+  await page.locator(".pane:not(.rows) svg.body").waitFor();
 });

@@ -92,6 +92,17 @@ test("after one visit the page opens without a network, and a leader is elected"
   await shot("offline");
 });
 
+test("a reader who has seen only the welcome opens the sandbox and its time axis without a network", async (t) => {
+  const site = await host(t);
+  const { page, context } = await open(t, { url: site.url, expect: OFFLINE, context: WORKERS });
+  await page.locator(".demo svg.body").waitFor();
+  await keptAsUsed(page, site);
+
+  await cut(context, site);
+  await page.evaluate(() => void (location.hash = "raft?view.story=false"));
+  await page.locator("main .pane:not(.rows) svg.body").waitFor();
+});
+
 test("a page that is never idle is kept all the same", async (t) => {
   const site = await host(t);
   const { page, context } = await open(t, { url: "about:blank", expect: OFFLINE, context: WORKERS });

@@ -8,8 +8,11 @@ import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 
 import { address, newContext, root, stop } from "./browser.mjs";
 
-/** Bytes that a first view may transfer. The limit guards against accidents, and is no goal. */
-export const LIMIT = 1_260_000;
+/** The first views, each with the bytes that it may transfer. A limit guards against accidents, and is no goal. */
+export const VIEWS = [
+  { name: "welcome", fragment: "", limit: 1_110_000 },
+  { name: "sandbox", fragment: "#raft?quiet", limit: 1_275_000 },
+];
 
 /** The files that the page fetches until it has nothing more to ask for, and its service worker: [{ name, plain, gzip, compressed }], largest first. */
 export async function firstView(fragment = "") {
@@ -20,6 +23,7 @@ export async function firstView(fragment = "") {
     const page = await context.newPage();
     page.on("request", (request) => fetched.add(request.url().split(/[?#]/)[0]));
     await page.goto(base + fragment, { waitUntil: "networkidle" });
+    await page.locator(".sandbox svg.body").first().waitFor();
     const first = [...fetched];
     const worker = await page.evaluate(async () => (await navigator.serviceWorker.ready).active.scriptURL);
     const own = [...new Set([...first, worker])].filter((url) => url.startsWith(base));
@@ -47,15 +51,22 @@ function measured(path) {
 }
 
 async function main() {
-  const { files } = await firstView();
+  for (const { name, fragment, limit } of VIEWS) {
+    console.log(`The first view of the ${name}`);
+    print((await firstView(fragment)).files, limit);
+  }
+}
+
+/** @param {{ name: string, plain: number, gzip: number, compressed: number }[]} files @param {number} limit */
+function print(files, limit) {
   const sum = total(files);
   const columns = ["compressed", "gzip", "plain"];
   const row = (bytes, name) => console.log([...columns.map((column) => kilobytes(bytes(column))), name].join("  "));
   console.log("    brotli        gzip       plain");
   for (const file of files) row((column) => file[column], file.name);
-  row((column) => files.reduce((all, file) => all + file[column], 0), `in all, of ${LIMIT / 1000} kB allowed with brotli`);
-  if (sum > LIMIT) {
-    console.log(`The first view is ${kilobytes(sum - LIMIT).trim()} over its limit.`);
+  row((column) => files.reduce((all, file) => all + file[column], 0), `in all, of ${limit / 1000} kB allowed with brotli`);
+  if (sum > limit) {
+    console.log(`The first view is ${kilobytes(sum - limit).trim()} over its limit.`);
     process.exitCode = 1;
   }
 }

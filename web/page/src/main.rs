@@ -6,12 +6,10 @@
 mod golden;
 mod worker;
 
-use lightcone_protocols::chunk;
 use lightcone_web::base::{dom, idle, lazy, style};
 use lightcone_web::player::notes::{self, NotesPage, NotesProps};
-use lightcone_web::routes::app::App;
 use lightcone_web::routes::lab::place;
-use lightcone_web::routes::{address, embed, failure, welcome};
+use lightcone_web::routes::{address, app, embed, failure, welcome};
 use lightcone_web::state::storage;
 use yew::platform::spawn_local;
 
@@ -52,18 +50,5 @@ fn main() {
     if address::is_forgotten() {
         return storage::leave();
     }
-    match address::scenario_at_start().filter(|wanted| !chunk::is_here(wanted)) {
-        None => start(),
-        // The placeholder in index.html stays up while the protocol's code loads.
-        Some(wanted) => spawn_local(async move {
-            match chunk::fetch(&wanted).await {
-                Ok(()) => start(),
-                Err(_) => failure::show_protocol_not_fetched(&wanted.protocol),
-            }
-        }),
-    }
-}
-
-fn start() {
-    yew::Renderer::<App>::new().render();
+    app::start();
 }

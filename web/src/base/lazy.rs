@@ -58,7 +58,14 @@ impl<P, T> Part<P, T> {
 impl<P: PartialEq + 'static> Part<P> {
     /// Binds the part to its props, for rendering with `Lazy`.
     pub fn with(&'static self, with: P) -> Wanted {
-        Wanted(Rc::new(Filled { part: self, with }))
+        Wanted(Rc::new(Filled { part: self, with, show: |html| html }))
+    }
+}
+
+impl<T> Part<(), T> {
+    /// Lets `Lazy` load a part that renders nothing itself.
+    pub fn unseen(&'static self) -> Wanted {
+        Wanted(Rc::new(Filled { part: self, with: (), show: |_| Html::default() }))
     }
 }
 
@@ -82,18 +89,19 @@ trait Drawn: Any {
     fn is_same(&self, other: &dyn Drawn) -> bool;
 }
 
-struct Filled<P: 'static> {
-    part: &'static Part<P>,
+struct Filled<P: 'static, T: 'static> {
+    part: &'static Part<P, T>,
     with: P,
+    show: fn(T) -> Html,
 }
 
-impl<P: PartialEq + 'static> Drawn for Filled<P> {
+impl<P: PartialEq, T> Drawn for Filled<P, T> {
     fn is_here(&self) -> bool {
         self.part.here.get().is_some()
     }
 
     fn html(&self) -> Option<Html> {
-        self.part.here.get().map(|draw| draw(&self.with))
+        self.part.here.get().map(|draw| (self.show)(draw(&self.with)))
     }
 
     fn fetch(&self) -> Fetching<()> {
@@ -106,7 +114,7 @@ impl<P: PartialEq + 'static> Drawn for Filled<P> {
     }
 
     fn is_same(&self, other: &dyn Drawn) -> bool {
-        let other = (other as &dyn Any).downcast_ref::<Filled<P>>();
+        let other = (other as &dyn Any).downcast_ref::<Filled<P, T>>();
         other.is_some_and(|other| ptr::eq(self.part, other.part) && self.with == other.with)
     }
 }
@@ -137,6 +145,9 @@ pub use chunk;
 #[derive(Properties, PartialEq)]
 pub struct LazyProps {
     pub part: Wanted,
+    /// Called once the part is loaded.
+    #[prop_or_default]
+    pub onload: Callback<()>,
 }
 
 /// Loads and renders a part. Shows a loading notice meanwhile, and a retry button on failure.
@@ -150,6 +161,14 @@ pub fn Lazy(props: &LazyProps) -> Html {
     // Check now rather than in the effect: if another `Lazy` loads the chunk in between, the effect must still trigger
     // a render.
     let is_here = part.is_here();
+    use_effect_with(is_here, {
+        let onload = props.onload.clone();
+        move |&is_here| {
+            if is_here {
+                onload.emit(());
+            }
+        }
+    });
     use_effect_with((part.address(), *tries), {
         let (part, came) = (part.clone(), came.setter());
         move |_| {

@@ -20,7 +20,7 @@ use yew::platform::spawn_local;
 use crate::base::dom;
 use crate::base::store::Subscription;
 use crate::player;
-use crate::routes::welcome;
+use crate::routes::{failure, welcome};
 use crate::sandbox::open::ready;
 use crate::state::actions::Actions;
 use crate::state::config::Config;
@@ -93,6 +93,7 @@ pub fn start() -> Option<Actions> {
     let subscriptions =
         vec![actions.doc.subscribe(on_change.clone()), actions.view_state.subscribe(on_change)];
     ADDRESS.with_borrow_mut(|address| address.subscriptions = subscriptions);
+    failure::save_with(flush);
     EventListener::new(&window(), "pagehide", |_| flush()).forget();
     EventListener::new(&document(), "visibilitychange", |_| flush()).forget();
     let stores = actions.clone();
@@ -159,7 +160,7 @@ fn fetch_ahead(doc: &OpenDocument) {
 
 /// Returns the scenario in the URL at startup. Until its protocol's code is loaded, the result is reliable only for
 /// choosing which code to fetch.
-pub fn scenario_at_start() -> Option<Scenario> {
+pub(super) fn scenario_at_start() -> Option<Scenario> {
     let fragment = dom::fragment();
     let kept = number_at_start().and_then(|number| stored_document(number, &fragment));
     let document = kept.or_else(|| (fragment.len() > 1).then(|| link::from_link(&fragment).ok())?)?;

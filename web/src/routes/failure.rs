@@ -2,6 +2,7 @@
 //!
 //! The app cannot be relied on after a panic, so the screen is built with plain DOM calls.
 
+use std::cell::Cell;
 use std::panic::PanicHookInfo;
 
 use gloo::utils::document;
@@ -9,8 +10,11 @@ use wasm_bindgen::JsValue;
 use web_sys::Element;
 
 use crate::base::dom;
-use crate::routes::address::flush;
-use crate::state::run::protocol;
+
+thread_local! {
+    /// A call by name would pull the code that writes links into the main module.
+    static SAVE: Cell<fn()> = const { Cell::new(|| ()) };
+}
 
 #[derive(Clone, Copy, Debug)]
 pub struct Apology {
@@ -36,9 +40,9 @@ pub fn show_failures(apology: Apology) {
     }));
 }
 
-pub fn show_protocol_not_fetched(name: &str) {
-    let title = protocol(name).map_or(name, |entry| entry.title);
-    show_not_fetched(title, "The address still holds the run.");
+/// Gives the crash screen a function that writes the latest run into the address.
+pub(super) fn save_with(save: fn()) {
+    SAVE.set(save);
 }
 
 /// Reports that the page cannot start because `part` failed to download. `more` is appended to the message.
@@ -90,8 +94,8 @@ fn show(apology: Apology, info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     page.append_child(&ways)?;
     page.append_child(&make("pre", &info.to_string())?.into())?;
     body.append_child(&page)?;
-    // The latest change may not be in the URL yet. Flush last, so that the screen is up even if flushing panics.
-    flush();
+    // The latest change may not be in the URL yet. Save last, so that the screen is up even if saving panics.
+    SAVE.get()();
     link.set_text_content(Some(&address()));
     Ok(())
 }

@@ -20,11 +20,13 @@ mod saved;
 mod view;
 mod what_if;
 
+use futures_util::future::join;
 use gloo::utils::window;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::lazy::{self, Lazy, LazyProps};
+use crate::sandbox::diagram::axis::AXIS;
 
 lazy::chunk! {
     static EMBED: embed(()) = |()| html! { <frame::Frame /> };
@@ -38,8 +40,8 @@ pub fn is_requested() -> bool {
 /// Loads and mounts the embedded view. The placeholder in index.html stays up meanwhile.
 pub fn start() {
     spawn_local(async {
-        // `Lazy` displays the error if the fetch fails.
-        let _ = EMBED.fetch().await;
-        yew::Renderer::<Lazy>::with_props(LazyProps { part: EMBED.with(()) }).render();
+        // `Lazy` displays the error if a fetch fails. With the axis at hand, the host is never shown an empty picture.
+        let _ = join(EMBED.fetch(), AXIS.fetch()).await;
+        yew::Renderer::<Lazy>::with_props(yew::props!(LazyProps { part: EMBED.with(()) })).render();
     });
 }

@@ -50,10 +50,7 @@ pub fn Demo(&Props { narrow, dark }: &Props) -> Html {
         let (actions, trial) = (actions.clone(), trial.setter());
         let onclick = Callback::from(move |_: MouseEvent| {
             trial.set(fault);
-            match fault.document() {
-                Ok(document) => actions.open_scene(&document),
-                Err(why) => actions.complain(why),
-            }
+            actions.open_scene(&fault.document());
         });
         html! { <button type="button" class="button" aria-pressed={is_on.to_string()} {onclick}>{ fault.label }</button> }
     };

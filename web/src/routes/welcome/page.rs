@@ -1,9 +1,9 @@
 //! The welcome's text and layout, and the way from it into the sandbox.
 
 use gloo::events::EventListener;
-use gloo::utils::{history, window};
-use lightcone_protocols::chunk;
-use wasm_bindgen::JsValue;
+use gloo::timers::callback::Timeout;
+use gloo::utils::window;
+use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use super::demo::Demo;
@@ -11,84 +11,90 @@ use super::runs::FAULTS;
 use crate::base::hooks::media::{NARROW, use_media};
 use crate::base::hooks::store::use_store;
 use crate::base::icons::{Sign, icon};
+use crate::base::idle::Busy;
+use crate::base::lazy::{self, Lazy};
 use crate::base::site::SANDBOX;
 use crate::player;
+use crate::routes::app::{self, First};
 use crate::routes::bar::site_bar;
-use crate::routes::{address, restored};
+use crate::sandbox::hooks::pausing::use_pausing;
 use crate::sandbox::open::ready;
 use crate::sandbox::popped::Overlay;
+use crate::sandbox::reading::SLOW_MS;
 use crate::sandbox::sketch;
-use crate::state::actions::{Actions, ImportTarget};
+use crate::state::actions::Actions;
 use crate::state::config::Config;
+use crate::state::doc::{BannerAction, Wait};
 use crate::state::preferences::use_dark;
 use crate::state::storage::Store;
+
+lazy::chunk! {
+    static MENU: welcome_menu(()) = |()| html! { <Overlay /> };
+}
 
 /// Shows the welcome until the reader opens a run, and the sandbox from then on.
 #[component]
 pub(crate) fn Door() -> Html {
-    let sandbox = use_state(|| None::<Actions>);
-    let enter = use_callback(sandbox.setter(), |(), sandbox| {
-        let actions = address::start();
-        sandbox.set(actions.clone());
-        actions
-    });
-    match (*sandbox).clone() {
-        Some(actions) => restored::sandbox(actions),
-        None => html! { <Welcome {enter} /> },
-    }
+    let sandbox = use_state(|| None::<Html>);
+    let show = use_callback(sandbox.setter(), |html, sandbox| sandbox.set(Some(html)));
+    (*sandbox).clone().unwrap_or_else(|| html! { <Welcome {show} /> })
 }
-
-/// Replaces the welcome with a sandbox for the address, and returns that sandbox.
-type Enter = Callback<(), Option<Actions>>;
 
 #[derive(Properties, PartialEq)]
 struct Props {
-    enter: Enter,
+    /// Replaces the welcome with the sandbox.
+    show: Callback<Html>,
 }
 
-/// Enters the default sandbox under a history entry of its own.
-fn enter_default(enter: &Enter) -> Option<Actions> {
-    let _ = history().push_state_with_url(&JsValue::NULL, "", Some(SANDBOX));
-    enter.emit(())
-}
-
-fn follow_address(enter: &Enter) {
-    if address::scenario_at_start().is_none_or(|scenario| chunk::is_here(&scenario)) {
-        enter.emit(());
-    } else {
-        // The protocol's code is not loaded. Reload the page, since its startup fetches that code and reports any
-        // failure.
-        let _ = window().location().reload();
-    }
-}
-
-fn stores(enter: &Enter) -> Actions {
-    let first = FAULTS[0].document().and_then(|document| ready(1, &document));
-    let enter = enter.clone();
-    let open = Callback::from(move |opening| {
-        if let Some(sandbox) = enter_default(&enter) {
-            address::open_in_place(&sandbox, opening);
+/// Loads the sandbox while the welcome stays up, and then shows it.
+fn enter(actions: &Actions, show: &Callback<Html>, first: First) {
+    let actions = actions.clone();
+    let show = show.clone();
+    let busy = Busy::begin();
+    spawn_local(async move {
+        let waiting = actions.clone();
+        let slow = Timeout::new(SLOW_MS, move || {
+            waiting.banner(BannerAction::Await(Some(Wait::Code("the sandbox"))))
+        });
+        match app::load(&first).await {
+            Ok(sandbox) => show.emit(sandbox),
+            // The address has changed already. The page's start reports the failure, and offers to try again.
+            Err(_) if first == First::Address => drop(window().location().reload()),
+            Err(part) => actions
+                .complain_of_download(format!("{part} could not be loaded: a download failed. Try again.")),
         }
+        drop((slow, busy));
     });
+}
+
+fn stores(show: &Callback<Html>) -> Actions {
+    let first = ready(1, &FAULTS[0].document());
     let config = Config { has_storage: true, ..player::config() };
-    Actions { open, ..Actions::new(first.expect("the welcome's run is valid"), config) }
+    let actions = Actions::new(first.expect("the welcome's run is valid"), config);
+
+    let stores = actions.clone();
+    let show = show.clone();
+    Actions { open: Callback::from(move |opening| enter(&stores, &show, First::Opening(opening))), ..actions }
 }
 
 #[component]
-fn Welcome(Props { enter }: &Props) -> Html {
-    let actions = (*use_memo(enter.clone(), stores)).clone();
-    use_memo(enter.clone(), |enter| {
-        let enter = enter.clone();
-        EventListener::new(&window(), "hashchange", move |_| follow_address(&enter))
+fn Welcome(Props { show }: &Props) -> Html {
+    let actions = (*use_memo(show.clone(), stores)).clone();
+    use_memo((actions.clone(), show.clone()), |both| {
+        let (actions, show) = both.clone();
+        EventListener::new(&window(), "hashchange", move |_| enter(&actions, &show, First::Address))
     });
     sketch::use_paste(&actions);
-    let ondrop = use_callback(enter.clone(), |event: DragEvent, enter| {
+    let ondrop = use_callback((actions.clone(), show.clone()), |event: DragEvent, (actions, show)| {
         event.prevent_default();
-        let files = event.data_transfer().and_then(|data| data.files()).filter(|files| files.length() > 0);
-        if let Some(sandbox) = files.as_ref().and_then(|_| enter_default(enter)) {
-            sandbox.take(files, ImportTarget::Here);
+        if let Some(files) =
+            event.data_transfer().and_then(|data| data.files()).filter(|files| files.length() > 0)
+        {
+            enter(actions, show, First::Files(files));
         }
     });
+    use_pausing(&actions);
+    let has_menu = use_store(&actions.pop).is_some();
     let shade = use_store(&actions.preferences).shade;
     let (dark, narrow) = (use_dark(shade), use_media(NARROW));
     let class = classes!(
@@ -108,7 +114,7 @@ fn Welcome(Props { enter }: &Props) -> Html {
                         <Demo {narrow} {dark} />
                         { ways() }
                     </main>
-                    <Overlay />
+                    if has_menu { <div class="popped"><Lazy part={MENU.with(())} /></div> }
                 </div>
             </div>
         </ContextProvider<Actions>>

@@ -1,17 +1,21 @@
 //! The welcome's runs: one write to three Raft servers, and a fault. The first plays by itself.
 
 use lightcone_formats::link::Document;
-use lightcone_sim::Ns;
 use lightcone_sim::order::Key;
+use lightcone_sim::{Action, NodeId, Ns, Scenario};
 use serde_json::json;
 
-use crate::state::link;
+use crate::state::run::fitted;
 
-#[derive(Debug, PartialEq)]
+const A: NodeId = NodeId::server(0);
+const B: NodeId = NodeId::server(1);
+const C: NodeId = NodeId::server(2);
+const CLIENT: NodeId = NodeId::client(0);
+
+#[derive(Debug)]
 pub struct Trial {
     pub label: &'static str,
-    /// A script entry, as JSON.
-    fault: &'static str,
+    fault: fn() -> (Ns, Action),
     focus: &'static [&'static str],
     from: Ns,
     pub to: Ns,
@@ -24,7 +28,12 @@ pub struct Trial {
 pub static FAULTS: [Trial; 2] = [
     Trial {
         label: "Cut the network",
-        fault: r#"{"at": "560ms", "do": "partition", "groups": [["A", "C"], ["B", "c1"]]}"#,
+        fault: || {
+            (
+                Ns::ms(560),
+                Action::Partition { groups: vec![vec![A, C], vec![B, CLIENT]], until: None, one_way: false },
+            )
+        },
         focus: &["\"write x=2\"", "\"append x=2\"", "timer C", "RequestVote", "\"yes\"", "role C"],
         from: Ns::ms(618),
         to: Ns::ms(840),
@@ -33,7 +42,7 @@ pub static FAULTS: [Trial; 2] = [
     },
     Trial {
         label: "Crash the leader",
-        fault: r#"{"at": "820ms", "do": "crash", "node": "B"}"#,
+        fault: || (Ns::ms(820), Action::Crash { node: B }),
         focus: &["\"write x=2\"", "crash B", "timer C", "RequestVote", "\"yes\"", "role C"],
         from: Ns::ms(618),
         to: Ns::ms(1_150),
@@ -42,22 +51,33 @@ pub static FAULTS: [Trial; 2] = [
     },
 ];
 
+impl PartialEq for Trial {
+    fn eq(&self, other: &Trial) -> bool {
+        self.label == other.label
+    }
+}
+
 impl Trial {
     /// The run as a board that plays up to its outcome.
-    pub fn document(&self) -> Result<Document, String> {
-        let write = |at, op| json!({ "at": at, "do": "op", "client": "c1", "op": op, "node": "B" });
-        let fault = serde_json::from_str(self.fault).map_err(|bad| bad.to_string())?;
-        let script = [write("420ms", "put x 1"), write("620ms", "put x 2"), fault];
+    pub fn document(&self) -> Document {
+        let mut scenario = Scenario { seed: 6, until: Ns::s(4), ..Scenario::new("raft", 3) };
         // Make heartbeats rare, so that none crosses the write's messages in the diagram.
-        let params = json!({
-            "noop": false, "heartbeat_interval": "200ms", "client_timeout": "1s",
-            "election_timeout_min": "300ms", "election_timeout_max": "600ms",
-        });
-        let scenario = json!({
-            "version": 1, "protocol": "raft", "nodes": 3, "seed": 6, "until": "4s", "params": params,
-            "workload": { "clients": 1, "ops": [] }, "script": script,
-        });
-        let mut document = link::from_file(&scenario.to_string())?;
+        let params = [
+            ("noop", json!(false)),
+            ("heartbeat_interval", json!(Ns::ms(200).0)),
+            ("client_timeout", json!(Ns::s(1).0)),
+            ("election_timeout_min", json!(Ns::ms(300).0)),
+            ("election_timeout_max", json!(Ns::ms(600).0)),
+        ];
+        scenario.params.extend(params.map(|(name, value)| (name.to_owned(), value)));
+
+        let write = |op: &str| Action::Op { client: CLIENT, op: op.into(), node: Some(B) };
+        for (at, action) in [(Ns::ms(420), write("put x 1")), (Ns::ms(620), write("put x 2")), (self.fault)()]
+        {
+            scenario.push(at, action);
+        }
+
+        let mut document = Document::from(fitted(scenario));
         document.playhead = Some(Key::end_of(self.from));
         let view = [
             ("focus", json!({ "on": self.focus, "from": self.from, "to": self.to })),
@@ -66,7 +86,7 @@ impl Trial {
             ("plays", json!(format!("{}ns", self.to.0))),
         ];
         document.view.extend(view.map(|(name, value)| (name.to_owned(), value)));
-        Ok(document)
+        document
     }
 }
 
@@ -84,7 +104,7 @@ mod tests {
         // the first new leader. "" means that there is none.
         let expected = [["", "B", "C"], ["c1", "C", "C"]];
         for (trial, expected) in FAULTS.iter().zip(expected) {
-            let scenario = trial.document().expect("a document").scenario;
+            let scenario = trial.document().scenario;
             let doc = OpenDocument::open(1, scenario, None, false, || 0.0).expect("a run");
             let session = doc.run.session();
             let found = [Landmark::Answer, Landmark::Loss, Landmark::Leader].map(|landmark| {

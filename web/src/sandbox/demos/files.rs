@@ -5,6 +5,7 @@ use lightcone_sim::recorded::SKETCH;
 use yew::platform::spawn_local;
 
 use crate::base::fetch::{beside_labs, fetched};
+use crate::sandbox::sketch;
 use crate::state::actions::Actions;
 use crate::state::opening::Opening;
 
@@ -25,7 +26,7 @@ impl Demo {
     /// The fragment that opens the demo in the sandbox.
     pub fn fragment(&self) -> String {
         match self.is_sketch() {
-            true => format!("{SKETCH}?p.text={}", js_sys::encode_uri_component(&self.text)),
+            true => sketch::fragment(&self.text),
             false => moves_fragment(&self.text),
         }
     }

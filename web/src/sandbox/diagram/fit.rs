@@ -1,8 +1,10 @@
 //! Zoom to fit: shows the whole run, as an overview if individual marks do not fit.
 
 use lightcone_diagram::{Flow, Layout, TimeScale, View};
+use lightcone_sim::Ns;
 use yew::prelude::*;
 
+use crate::sandbox::diagram::axis::Axis;
 use crate::sandbox::diagram::plan::space;
 use crate::sandbox::diagram::scroll::room;
 use crate::state::actions::Actions;
@@ -46,7 +48,8 @@ pub fn is_far(view_state: &ViewState, natural: f64, run: &Run) -> bool {
 /// Zooms to show the run up to the playhead while `fits` is set. Refits when the size, view or document changes, but
 /// not on every step.
 #[hook]
-pub fn use_fit(
+pub(crate) fn use_fit(
+    axis: Option<Axis>,
     doc: &OpenDocument,
     fits: bool,
     size: Option<(f64, f64)>,
@@ -55,39 +58,51 @@ pub fn use_fit(
     actions: &Actions,
 ) {
     let view_state = actions.view_state.clone();
-    let (run, now, until) = (doc.run.clone(), doc.now, doc.scenario.until);
+    let run = doc.run.clone();
+    let goal =
+        if run.session().trace().last_event(doc.now).is_some() { doc.now.at } else { doc.scenario.until };
     // `overview` is derived from the zoom computed here, so it must not be an input.
     let view = View { overview: false, ..view.clone() };
-    use_effect_with((fits, size, view, doc.number), move |(fits, size, view, _)| {
-        if let (true, Some(size)) = (*fits, *size) {
-            let goal = if run.session().trace().last_event(now).is_some() { now.at } else { until };
-            let count = run.session().trace().order().len();
-            let from_afar = || {
-                let view = View { overview: true, ..view.clone() };
-                let layout = Layout::new(&*run.session(), &view, space(size, view.flow, natural));
-                let room = if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - layout.pinned();
-                (room * FITTED_PLAYHEAD_FRACTION / goal.as_secs_f64().max(1e-9) / natural).min(1.0)
-            };
-            let long = count >= OVERVIEW_THRESHOLDS.1 && view.scale != TimeScale::Logical;
-            if long && (view.scale == TimeScale::True || count > MAX_DETAILED_EVENTS) {
-                let zoom = from_afar();
-                return view_state.dispatch(ViewAction::Fitted(
-                    zoom,
-                    view.scale == TimeScale::True || zoom >= OVERVIEW_THRESHOLDS.0,
-                ));
-            }
-            let known = Layout::new(&*run.session(), view, space(size, view.flow, natural));
-            let at = |factor: f64| {
-                let layout = known.again(&*run.session(), view, space(size, view.flow, natural * factor));
-                let (x, gutter) = (layout.x_of((goal, u32::MAX)), layout.pinned());
-                (x, if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - gutter)
-            };
-            let (zoom, fits) = fitting(at);
-            // Show counts when there are too many events for individual marks.
-            let zoom = if long && !fits { from_afar() } else { zoom };
-            view_state.dispatch(ViewAction::Fitted(zoom, fits));
+    use_effect_with((fits, axis.and(size), view, doc.number), move |(fits, size, view, _)| {
+        if let (true, Some(size), Some(axis)) = (*fits, *size, axis) {
+            view_state.dispatch((axis.fit)(&Fitting { run, view: view.clone(), size, natural, goal }));
         }
     });
+}
+
+/// A run whose time up to `goal` is to fit into a pane of this size.
+pub(crate) struct Fitting {
+    run: Run,
+    view: View,
+    size: (f64, f64),
+    natural: f64,
+    goal: Ns,
+}
+
+/// Returns the action that sets the zoom.
+pub(super) fn fitted(&Fitting { ref run, ref view, size, natural, goal }: &Fitting) -> ViewAction {
+    let count = run.session().trace().order().len();
+    let from_afar = || {
+        let view = View { overview: true, ..view.clone() };
+        let layout = Layout::new(&*run.session(), &view, space(size, view.flow, natural));
+        let room = if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - layout.pinned();
+        (room * FITTED_PLAYHEAD_FRACTION / goal.as_secs_f64().max(1e-9) / natural).min(1.0)
+    };
+    let long = count >= OVERVIEW_THRESHOLDS.1 && view.scale != TimeScale::Logical;
+    if long && (view.scale == TimeScale::True || count > MAX_DETAILED_EVENTS) {
+        let zoom = from_afar();
+        return ViewAction::Fitted(zoom, view.scale == TimeScale::True || zoom >= OVERVIEW_THRESHOLDS.0);
+    }
+
+    let known = Layout::new(&*run.session(), view, space(size, view.flow, natural));
+    let at = |factor: f64| {
+        let layout = known.again(&*run.session(), view, space(size, view.flow, natural * factor));
+        let (x, gutter) = (layout.x_of((goal, u32::MAX)), layout.pinned());
+        (x, if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - gutter)
+    };
+    let (zoom, fits) = fitting(at);
+    // Show counts when there are too many events for individual marks.
+    ViewAction::Fitted(if long && !fits { from_afar() } else { zoom }, fits)
 }
 
 /// Zooms to show the time span in `view_state.opens`. Only the true time scale needs this: the others keep marks apart at any

@@ -1,6 +1,7 @@
 //! The diagram pane: layout, scrolling, zooming and pointer input.
 
 pub mod aim;
+pub(crate) mod axis;
 pub(crate) mod beside;
 pub(crate) mod click;
 pub(crate) mod compared;

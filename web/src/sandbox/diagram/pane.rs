@@ -18,6 +18,7 @@ use crate::base::lazy::{Lazy, Wanted};
 use crate::render::layer::{Edges, Layer};
 use crate::sandbox::ask::order::Legend;
 use crate::sandbox::ask::use_answer;
+use crate::sandbox::diagram::axis::use_axis;
 use crate::sandbox::diagram::beside::Lit;
 use crate::sandbox::diagram::click::{aimed, clicked, double_clicked, meaning};
 use crate::sandbox::diagram::drag::{Drag, DragContext, use_drag};
@@ -121,7 +122,8 @@ pub fn Pane(props: &PaneProps) -> Html {
     let gap =
         if is_log && compares && flow == Flow::LeftToRight { COMPARED_LOGS_LANE_GAP } else { TIGHT_LANE_GAP };
     let view = if tight { View { lane_gap_px: view.text_px * gap, ..view } } else { view };
-    let stretch = use_stretch(doc, &view, size, *natural);
+    let (axis, axis_loader) = use_axis();
+    let stretch = use_stretch(axis, doc, &view, size, *natural);
     let view = View { stretch, ..view };
     let answer = use_answer(&props.doc, &props.view_state);
     let answer = answer.as_ref().as_ref().filter(|_| !props.fixed && !overview);
@@ -144,8 +146,9 @@ pub fn Pane(props: &PaneProps) -> Html {
         rows.filter(|_| is_board).map(|(rows, space)| (rows, zoomed(&view, space, props.view_state.zoom)));
     let board = plan::use_board_plan(&doc.run, board, props.view_state.headings, props.view_state.ink);
     let story_plan = story_plan.or(board);
-    let plan = use_plan(&doc.run, view.clone(), props.view_state.ink, space.filter(|_| story_plan.is_none()))
-        .or(story_plan);
+    let plan =
+        use_plan(axis, &doc.run, view.clone(), props.view_state.ink, space.filter(|_| story_plan.is_none()))
+            .or(story_plan);
     let flow = plan.as_ref().map_or(flow, |plan| plan.0.view().flow);
     let has_rows = plan.as_ref().is_some_and(|plan| plan.0.is_story());
     use_inspection(props, plan.clone(), is_clicked);
@@ -184,7 +187,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     use_motion(&node, plan.clone(), doc.scenario.seed);
     use_lane_motion(&node, plan.clone(), doc);
     use_pointing(&node, &doc.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
-    use_fit(doc, fits, size, &view, *natural, &actions);
+    use_fit(axis, doc, fits, size, &view, *natural, &actions);
     use_shown(&props.view_state, plan.as_ref(), &node, *natural * stretch, &actions);
     let drag = use_drag(&node, DragContext::of(doc, plan.clone(), &actions));
     let glow = use_glow(doc.touched.clone(), doc.changed() == Some(true));
@@ -296,7 +299,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     use_in_sight(&node, &viewport, plan.clone(), playing, last_texts.unwrap_or_default());
 
     let stage = match (&plan, scene) {
-        (None, _) => html! { <div class="stage" /> },
+        (None, _) => html! { <div class="stage">{ size.map(|_| axis_loader) }</div> },
         (Some(plan), None) => {
             let ghost = drag.preview(&plan.0, &*doc.run.session(), &doc.scenario, doc.now);
             let ghost = html! { <>{ found }{ ghost }</> };

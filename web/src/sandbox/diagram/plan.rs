@@ -7,6 +7,7 @@ use lightcone_sim::Session;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
+use super::axis::{Axis, Earlier};
 use crate::state::doc::OpenDocument;
 use crate::state::run::Run;
 use crate::state::shown::Plan;
@@ -14,18 +15,29 @@ use crate::state::shown::Plan;
 /// Returns the factor that stretches a short run to fill the window, making room for labels. Edits do not recompute it,
 /// because they must not shift past events.
 #[hook]
-pub(crate) fn use_stretch(doc: &OpenDocument, view: &View, size: Option<(f64, f64)>, natural: f64) -> f64 {
+pub(crate) fn use_stretch(
+    axis: Option<Axis>,
+    doc: &OpenDocument,
+    view: &View,
+    size: Option<(f64, f64)>,
+    natural: f64,
+) -> f64 {
     // A run with more events never fits in a window.
     const SHORT: usize = 1_000;
     let run = doc.run.clone();
     let whole = run.is_done() && !doc.is_story();
     // Refit a sketch as it grows.
     let end = run.session().trace().is_sketch().then_some(doc.scenario.until);
-    *use_memo(((doc.number, end), whole, size, view.clone()), move |(_, whole, size, view)| match size {
-        Some(size) if *whole && view.focus.is_none() && run.session().trace().order().len() < SHORT => {
-            Layout::opening_stretch(&*run.session(), view, space(*size, view.flow, natural))
+    let size = axis.and(size);
+    *use_memo(((doc.number, end), whole, size, view.clone()), move |(_, whole, size, view)| {
+        match axis.zip(*size) {
+            Some((axis, size))
+                if *whole && view.focus.is_none() && run.session().trace().order().len() < SHORT =>
+            {
+                (axis.stretch)(&*run.session(), view, space(size, view.flow, natural))
+            }
+            _ => 1.0,
         }
-        _ => 1.0,
     })
 }
 
@@ -36,27 +48,36 @@ pub fn space((width, height): (f64, f64), flow: Flow, px_per_s: f64) -> Space {
     }
 }
 
-/// Lays out the run. Returns `None` until the available space is known.
+/// Lays out the run on the time axis. Returns `None` until the available space is known, and the axis's code is loaded.
 #[hook]
-pub(crate) fn use_plan(run: &Run, view: View, ink: Ink, space: Option<Space>) -> Option<Plan> {
-    let before = use_mut_ref(|| None::<(Run, Plan)>);
-    let plan = use_memo((run.clone(), view, ink, space), |(run, view, ink, space)| {
-        let mut before = before.borrow_mut();
-        let session = run.session();
-        let layout = match (before.take(), (*space)?) {
-            (_, space) if view.focus.is_some() => Layout::framed(&*session, view, space, *ink),
-            // Zooming lays out the same run repeatedly, so reuse the previous layout.
-            (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
-            (Some((known, Plan(layout))), space) if !run.has_fog() => {
-                layout.edited(&*known.session(), &*session, view, space)
-            }
-            (_, space) => Layout::new(&*session, view, space),
-        };
-        let plan = Plan(Rc::new(layout));
-        *before = Some((run.clone(), plan.clone()));
+pub(crate) fn use_plan(
+    axis: Option<Axis>,
+    run: &Run,
+    view: View,
+    ink: Ink,
+    space: Option<Space>,
+) -> Option<Plan> {
+    let before = use_mut_ref(|| None::<Earlier>);
+    let plan = use_memo((run.clone(), view, ink, axis.and(space)), |(run, view, ink, space)| {
+        let earlier = before.take();
+        let plan = Plan(Rc::new((axis?.layout)(earlier, run, view, *ink, (*space)?)));
+        before.replace(Some((run.clone(), plan.clone())));
         Some(plan)
     });
     (*plan).clone()
+}
+
+pub(super) fn on_axis(earlier: Option<Earlier>, run: &Run, view: &View, ink: Ink, space: Space) -> Layout {
+    let session = run.session();
+    match earlier {
+        _ if view.focus.is_some() => Layout::framed(&*session, view, space, ink),
+        // Zooming lays out the same run repeatedly, so reuse the previous layout.
+        Some((known, Plan(layout))) if known == *run => layout.again(&*session, view, space),
+        Some((known, Plan(layout))) if !run.has_fog() => {
+            layout.edited(&*known.session(), &*session, view, space)
+        }
+        _ => Layout::new(&*session, view, space),
+    }
 }
 
 /// The view and the space of a story or a board in a pane of this size. Time runs down in it, unless the reader has turned

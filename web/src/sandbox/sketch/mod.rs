@@ -40,20 +40,16 @@ pub(crate) fn open_blank(actions: &Actions) {
     actions.open.emit(Opening::Link(SKETCH.to_owned()));
 }
 
-/// An empty sketch of three processes, with Lamport clocks switched on.
-pub(crate) fn logical_clocks() -> Document {
-    document_of("sketch 2\ntitle Logical clocks\nnodes P, Q, R\nclocks lamport\n".to_owned())
+/// The fragment that opens a sketch's text, without `#`.
+pub(crate) fn fragment(text: &str) -> String {
+    format!("{SKETCH}?p.text={}", js_sys::encode_uri_component(text))
 }
 
+/// Opens a minimal document with a sketch's text. The sketch code completes it once loaded.
 pub fn opening(text: String) -> Opening {
-    Opening::Document(Box::new(document_of(text)))
-}
-
-/// Builds a minimal document from a sketch's text. The sketch code completes it once loaded.
-fn document_of(text: String) -> Document {
     let mut scenario = Scenario::new(SKETCH, 1);
     scenario.params.insert("text".to_owned(), text.into());
-    Document::from(scenario)
+    Opening::Document(Box::new(Document::from(scenario)))
 }
 
 const NOTHING_TO_PASTE: &str =

@@ -6,8 +6,11 @@ use yew::prelude::*;
 
 use super::row::{group, use_opener};
 use crate::sandbox::sketch;
+use crate::state::actions::Actions;
 
 const LOGICAL_CLOCKS: &str = "Logical clocks: Lamport, vector";
+/// An empty sketch of three processes, with Lamport clocks switched on.
+const CLOCKS_SKETCH: &str = "sketch 2\ntitle Logical clocks\nnodes P, Q, R\nclocks lamport\n";
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -25,7 +28,8 @@ pub fn Named(Props { words }: &Props) -> Html {
         let more = "Draw events and messages, and the clocks follow.";
         // Several words are a sure sign. One, such as "log", more likely names a protocol.
         let index = if words.trim().contains(' ') { 0 } else { rows.len() };
-        rows.insert(index, opener.document_row(LOGICAL_CLOCKS, more, sketch::logical_clocks));
+        let open = |actions: &Actions| actions.open.emit(sketch::opening(CLOCKS_SKETCH.to_owned()));
+        rows.insert(index, opener.fragment_row(LOGICAL_CLOCKS, more, &sketch::fragment(CLOCKS_SKETCH), open));
     }
     group("Protocols", rows)
 }

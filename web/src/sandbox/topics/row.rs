@@ -87,11 +87,6 @@ impl Opener {
         html! { <li>{ button(title, more, onclick) }</li> }
     }
 
-    pub(super) fn document_row(&self, title: &str, more: &str, document: fn() -> Document) -> Html {
-        let opener = self.clone();
-        html! { <li>{ button(title, more, Callback::from(move |_| opener.open(document()))) }</li> }
-    }
-
     fn download_row<F>(&self, hit: &Hit<'_>, download: impl Fn() -> F + 'static) -> Html
     where
         F: Future<Output = Option<Document>> + 'static,

@@ -17,9 +17,9 @@ const MIN_OWN_FILE_BYTES: usize = 60_000;
 /// A chunk that uses the code of most other chunks. It fetches their files, and does not count as a user of a piece
 /// that another chunk also uses.
 const GREEDY_CHUNK: &str = "explore";
-/// The chunks that the first view needs. Their shared pieces get small files of their own, so that the first view need
-/// not fetch `SHARED`. At 9 Mbit/s, this cuts the welcome page's time to its first picture by a quarter.
-const FIRST_VIEW_CHUNKS: [&str; 2] = ["welcome", "rule_card"];
+/// The chunks that the first view of a run may need. Their shared pieces get small files of their own, so that the first view need
+/// not fetch `SHARED`.
+const FIRST_VIEW_CHUNKS: [&str; 3] = ["sandbox", "time_axis", "rule_card"];
 /// Name prefixes of three families of chunks: the labs, the protocols, and the audit of a run's calls. Small shared
 /// pieces that no `FIRST_VIEW_CHUNKS` chunk uses go into one file per combination of families that use them, such as
 /// `shared-labs-run`. So opening a lab or making a first call does not fetch pieces that only the sandbox's panels
