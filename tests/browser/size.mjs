@@ -7,11 +7,12 @@ import { pathToFileURL } from "node:url";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 
 import { address, newContext, root, stop } from "./browser.mjs";
+import { idle } from "./hands.mjs";
 
 /** The first views, each with the bytes that it may transfer. A limit guards against accidents, and is no goal. */
 export const VIEWS = [
   { name: "welcome", fragment: "", limit: 1_110_000 },
-  { name: "sandbox", fragment: "#raft?quiet", limit: 1_275_000 },
+  { name: "sandbox", fragment: "#raft?quiet", limit: 1_300_000 },
 ];
 
 /** The files that the page fetches until it has nothing more to ask for, and its service worker: [{ name, plain, gzip, compressed }], largest first. */
@@ -24,6 +25,8 @@ export async function firstView(fragment = "") {
     page.on("request", (request) => fetched.add(request.url().split(/[?#]/)[0]));
     await page.goto(base + fragment, { waitUntil: "networkidle" });
     await page.locator(".sandbox svg.body").first().waitFor();
+    // On a busy machine, the network is idle before the page has asked for the chunks that it shows.
+    await idle(page);
     const first = [...fetched];
     const worker = await page.evaluate(async () => (await navigator.serviceWorker.ready).active.scriptURL);
     const own = [...new Set([...first, worker])].filter((url) => url.startsWith(base));
