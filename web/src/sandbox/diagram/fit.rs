@@ -45,13 +45,12 @@ pub fn is_far(view_state: &ViewState, natural: f64, run: &Run) -> bool {
     far && view_state.view.scale != TimeScale::Logical && nearest > 0.0
 }
 
-/// Zooms to show the run up to the playhead while `fits` is set. Refits when the size, view or document changes, but
+/// Zooms to show the run up to the playhead while `axis` is given. Refits when the size, view or document changes, but
 /// not on every step.
 #[hook]
 pub(crate) fn use_fit(
     axis: Option<Axis>,
     doc: &OpenDocument,
-    fits: bool,
     size: Option<(f64, f64)>,
     view: &View,
     natural: f64,
@@ -63,8 +62,8 @@ pub(crate) fn use_fit(
         if run.session().trace().last_event(doc.now).is_some() { doc.now.at } else { doc.scenario.until };
     // `overview` is derived from the zoom computed here, so it must not be an input.
     let view = View { overview: false, ..view.clone() };
-    use_effect_with((fits, axis.and(size), view, doc.number), move |(fits, size, view, _)| {
-        if let (true, Some(size), Some(axis)) = (*fits, *size, axis) {
+    use_effect_with((axis.and(size), view, doc.number), move |(size, view, _)| {
+        if let Some((axis, size)) = axis.zip(*size) {
             view_state.dispatch((axis.fit)(&Fitting { run, view: view.clone(), size, natural, goal }));
         }
     });

@@ -187,7 +187,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     use_motion(&node, plan.clone(), doc.scenario.seed);
     use_lane_motion(&node, plan.clone(), doc);
     use_pointing(&node, &doc.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
-    use_fit(axis, doc, fits, size, &view, *natural, &actions);
+    use_fit(axis.filter(|_| fits), doc, size, &view, *natural, &actions);
     use_shown(&props.view_state, plan.as_ref(), &node, *natural * stretch, &actions);
     let drag = use_drag(&node, DragContext::of(doc, plan.clone(), &actions));
     let glow = use_glow(doc.touched.clone(), doc.changed() == Some(true));
