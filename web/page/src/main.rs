@@ -45,7 +45,7 @@ fn main() {
         return;
     }
     if welcome::is_requested() {
-        return welcome::start();
+        return welcome::start(app::load);
     }
     if address::is_forgotten() {
         return storage::leave();

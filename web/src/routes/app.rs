@@ -1,56 +1,40 @@
 //! The route of a run: the sandbox in the whole window, with its document in the address. It is a chunk, together with the
 //! code that reads and writes links.
 
-use futures_util::future::LocalBoxFuture;
 use gloo::utils::history;
 use lightcone_protocols::chunk;
 use wasm_bindgen::JsValue;
-use web_sys::FileList;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::base::lazy;
 use crate::base::site::SANDBOX;
+use crate::routes::first::{First, Loading};
 use crate::routes::{address, failure, restored};
 use crate::state::actions::{Actions, ImportTarget};
-use crate::state::opening::Opening;
 use crate::state::run::protocol;
 
-/// What the sandbox opens first.
-#[derive(Clone, Default, PartialEq)]
-pub enum First {
-    #[default]
-    Address,
-    /// A run that the reader has chosen on another route, which keeps its entry in the browser's history.
-    Opening(Opening),
-    /// Files that the reader has dropped on another route, likewise.
-    Files(FileList),
-}
-
-/// The title of the part whose download has failed.
-pub(super) type Missing = &'static str;
-
 lazy::chunk! {
-    static APP: sandbox(First) -> LocalBoxFuture<'static, Result<Html, Missing>> =
+    static APP: sandbox(First) -> Loading =
         |first| Box::pin(with_protocol(first.clone()));
 }
 
 /// Loads and mounts the sandbox. The placeholder in index.html stays up meanwhile.
 pub fn start() {
     spawn_local(async {
-        match load(&First::Address).await {
+        match load(First::Address).await {
             Ok(children) => drop(yew::Renderer::<Root>::with_props(RootProps { children }).render()),
             Err(part) => failure::show_not_fetched(part, "The address still holds the run."),
         }
     });
 }
 
-/// Fetches the code of the sandbox, and of the protocol that the address names. Returns the sandbox.
-pub(super) async fn load(first: &First) -> Result<Html, Missing> {
-    APP.fetch().await.map_err(|_| "The sandbox")?(first).await
+/// Fetches the code of the sandbox, and of the protocol that the address names.
+pub fn load(first: First) -> Loading {
+    Box::pin(async move { APP.fetch().await.map_err(|_| "The sandbox")?(&first).await })
 }
 
-async fn with_protocol(first: First) -> Result<Html, Missing> {
+async fn with_protocol(first: First) -> Result<Html, &'static str> {
     if let Some(wanted) = address::scenario_at_start() {
         let title = protocol(&wanted.protocol).map_or("The protocol", |entry| entry.title);
         chunk::fetch(&wanted).await.map_err(|_| title)?;

@@ -5,6 +5,7 @@ pub mod app;
 pub mod bar;
 pub mod embed;
 pub mod failure;
+pub mod first;
 pub mod lab;
 pub mod restored;
 pub mod welcome;

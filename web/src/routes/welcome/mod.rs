@@ -11,6 +11,7 @@ use gloo::utils::{history, window};
 
 use crate::base::{dom, site, style};
 use crate::routes::address;
+use crate::routes::first::{First, Loading};
 
 /// The `history.state` that marks the welcome page's history entry, so that the browser's Back button shows that page
 /// again.
@@ -25,8 +26,9 @@ pub fn is_requested() -> bool {
         && (is_asked || is_marked || !address::has_stored_run())
 }
 
-pub fn start() {
+/// Mounts the welcome. It calls `load_sandbox` when the reader opens a run.
+pub fn start(load_sandbox: fn(First) -> Loading) {
     let _ = history().replace_state_with_url(&MARK.into(), "", Some(&dom::page()));
     style::adopt_file("welcome.css");
-    yew::Renderer::<page::Door>::new().render();
+    yew::Renderer::<page::Door>::with_props(page::DoorProps { load: load_sandbox.into() }).render();
 }

@@ -15,8 +15,8 @@ use crate::base::idle::Busy;
 use crate::base::lazy::{self, Lazy};
 use crate::base::site::SANDBOX;
 use crate::player;
-use crate::routes::app::{self, First};
 use crate::routes::bar::site_bar;
+use crate::routes::first::{First, Loading};
 use crate::sandbox::hooks::pausing::use_pausing;
 use crate::sandbox::open::ready;
 use crate::sandbox::popped::Overlay;
@@ -32,32 +32,38 @@ lazy::chunk! {
     static MENU: welcome_menu(()) = |()| html! { <Overlay /> };
 }
 
-/// Shows the welcome until the reader opens a run, and the sandbox from then on.
-#[component]
-pub(crate) fn Door() -> Html {
-    let sandbox = use_state(|| None::<Html>);
-    let show = use_callback(sandbox.setter(), |html, sandbox| sandbox.set(Some(html)));
-    (*sandbox).clone().unwrap_or_else(|| html! { <Welcome {show} /> })
+#[derive(Properties, PartialEq)]
+pub(crate) struct DoorProps {
+    pub load: Callback<First, Loading>,
 }
 
-#[derive(Properties, PartialEq)]
+/// Shows the welcome until the reader opens a run, and the sandbox from then on.
+#[component]
+pub(crate) fn Door(DoorProps { load }: &DoorProps) -> Html {
+    let sandbox = use_state(|| None::<Html>);
+    let show = use_callback(sandbox.setter(), |html, sandbox| sandbox.set(Some(html)));
+    (*sandbox).clone().unwrap_or_else(|| html! { <Welcome load={load.clone()} {show} /> })
+}
+
+#[derive(Clone, Properties, PartialEq)]
 struct Props {
+    load: Callback<First, Loading>,
     /// Replaces the welcome with the sandbox.
     show: Callback<Html>,
 }
 
 /// Loads the sandbox while the welcome stays up, and then shows it.
-fn enter(actions: &Actions, show: &Callback<Html>, first: First) {
+fn enter(actions: &Actions, way: &Props, first: First) {
     let actions = actions.clone();
-    let show = show.clone();
+    let way = way.clone();
     let busy = Busy::begin();
     spawn_local(async move {
         let waiting = actions.clone();
         let slow = Timeout::new(SLOW_MS, move || {
             waiting.banner(BannerAction::Await(Some(Wait::Code("the sandbox"))))
         });
-        match app::load(&first).await {
-            Ok(sandbox) => show.emit(sandbox),
+        match way.load.emit(first.clone()).await {
+            Ok(sandbox) => way.show.emit(sandbox),
             // The address has changed already. The page's start reports the failure, and offers to try again.
             Err(_) if first == First::Address => drop(window().location().reload()),
             Err(part) => actions
@@ -67,30 +73,30 @@ fn enter(actions: &Actions, show: &Callback<Html>, first: First) {
     });
 }
 
-fn stores(show: &Callback<Html>) -> Actions {
+fn stores(way: &Props) -> Actions {
     let first = ready(1, &FAULTS[0].document());
     let config = Config { has_storage: true, ..player::config() };
     let actions = Actions::new(first.expect("the welcome's run is valid"), config);
 
     let stores = actions.clone();
-    let show = show.clone();
-    Actions { open: Callback::from(move |opening| enter(&stores, &show, First::Opening(opening))), ..actions }
+    let way = way.clone();
+    Actions { open: Callback::from(move |opening| enter(&stores, &way, First::Opening(opening))), ..actions }
 }
 
 #[component]
-fn Welcome(Props { show }: &Props) -> Html {
-    let actions = (*use_memo(show.clone(), stores)).clone();
-    use_memo((actions.clone(), show.clone()), |both| {
-        let (actions, show) = both.clone();
-        EventListener::new(&window(), "hashchange", move |_| enter(&actions, &show, First::Address))
+fn Welcome(way: &Props) -> Html {
+    let actions = (*use_memo(way.clone(), stores)).clone();
+    use_memo((actions.clone(), way.clone()), |both| {
+        let (actions, way) = both.clone();
+        EventListener::new(&window(), "hashchange", move |_| enter(&actions, &way, First::Address))
     });
     sketch::use_paste(&actions);
-    let ondrop = use_callback((actions.clone(), show.clone()), |event: DragEvent, (actions, show)| {
+    let ondrop = use_callback((actions.clone(), way.clone()), |event: DragEvent, (actions, way)| {
         event.prevent_default();
         if let Some(files) =
             event.data_transfer().and_then(|data| data.files()).filter(|files| files.length() > 0)
         {
-            enter(actions, show, First::Files(files));
+            enter(actions, way, First::Files(files));
         }
     });
     use_pausing(&actions);
