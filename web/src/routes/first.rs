@@ -6,14 +6,14 @@ use yew::Html;
 
 use crate::state::opening::Opening;
 
-/// What the sandbox opens first.
+/// The source of the first document that the sandbox opens.
 #[derive(Clone, Default, PartialEq)]
 pub enum First {
     #[default]
     Address,
     /// A run that the reader has chosen on another route, which keeps its entry in the browser's history.
     Opening(Opening),
-    /// Files that the reader has dropped on another route, likewise.
+    /// Files that the reader has dropped on another route, which keeps its entry in the browser's history.
     Files(FileList),
 }
 

@@ -96,8 +96,8 @@ pub(super) fn fitted(&Fitting { ref run, ref view, size, natural, goal }: &Fitti
     let known = Layout::new(&*run.session(), view, space(size, view.flow, natural));
     let at = |factor: f64| {
         let layout = known.again(&*run.session(), view, space(size, view.flow, natural * factor));
-        let (x, gutter) = (layout.x_of((goal, u32::MAX)), layout.pinned());
-        (x, if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - gutter)
+        let room = if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - layout.pinned();
+        (layout.x_of((goal, u32::MAX)), room)
     };
     let (zoom, fits) = fitting(at);
     // Show counts when there are too many events for individual marks.

@@ -19,12 +19,12 @@ pub struct Banners {
     errors: u32,
 }
 
-/// What another document waits for before it opens.
+/// The reason why a document that the reader has asked for is not open yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wait {
-    /// The download of the protocol, or the part of the page, with this title.
+    /// The protocol, or the part of the page, with this title is downloading.
     Code(&'static str),
-    /// Its moves, of which this percentage has been played.
+    /// The document's moves are being played. The number is the percentage that is done.
     Moves(usize),
 }
 
