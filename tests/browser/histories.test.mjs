@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
+import { history } from "./bench-growth-inputs.mjs";
 import { drop, openExample, pause, playhead, press, ready, until } from "./hands.mjs";
 import { open, turnStoryOff } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
@@ -198,6 +199,26 @@ test("ten thousand operations are scrolled through, and only what is in sight is
   assert.ok((await page.locator(".file-bars svg *").count()) < 1_000);
   await page.getByRole("button", { name: "Fit all" }).click();
   await page.getByText(/2\u202f000 operations; zoom in to see each/).first().waitFor({ state: "attached" });
+});
+
+test("a history that is too long for a search of causal orders takes no memory for that search", async (t) => {
+  const { page } = await open(t, { url: "#ping?t=0s" });
+  await ready(page);
+  // The page's script asks for the buffer again whenever the memory has grown.
+  await page.evaluate(() => {
+    const { get } = Object.getOwnPropertyDescriptor(WebAssembly.Memory.prototype, "buffer");
+    Object.defineProperty(WebAssembly.Memory.prototype, "buffer", {
+      get() {
+        return (window.latestBuffer = get.call(this));
+      },
+    });
+  });
+  await drop(page, "long.jsonl", history(50_000));
+  await page.locator('.file-view [data-model="causal"][data-verdict="holds"]').first().waitFor();
+
+  // The search would need 50,000 × 50,000 bits, or 312 MB.
+  const bytes = await page.evaluate(() => window.latestBuffer.byteLength);
+  assert.ok(bytes < 200e6, `${bytes} bytes`);
 });
 
 for (const [name, viewport] of [["desk", DESK], ["phone", PHONE]]) {

@@ -130,10 +130,12 @@ impl Graph {
     pub fn pasts(&self, meter: &mut Meter) -> Result<Pasts, Exhausted> {
         let words = self.operations.div_ceil(64);
         meter.hold(self.last.len() * words * 8)?;
+        // Charge before allocating: WebAssembly clears new memory at once, and never gives it back.
+        meter.spend((self.steps.len() + self.last.len()) * (words + 8))?;
+
         let rows = vec![0; self.last.len() * words];
         let mut pasts = Pasts { words, rows, saved: BTreeMap::new(), news: BTreeSet::new() };
         let (sorted, fine) = self.sorted();
-        meter.spend((self.steps.len() + self.last.len()) * (words + 8))?;
         for &node in &sorted[..fine] {
             self.propagate(node, &mut pasts, false, |_| {});
         }
