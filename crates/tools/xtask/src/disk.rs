@@ -1,5 +1,6 @@
 //! Reports disk usage, and whether a full disk caused a failure.
 
+use std::env::consts::EXE_SUFFIX;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -58,11 +59,16 @@ pub fn clear(folder: &Path) -> Result<(), Failure> {
     })
 }
 
-/// Removes the executables in a cargo output folder: files with no extension, or `.exe`.
-pub fn remove_programs(folder: &Path) {
-    let files = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok).map(|file| file.path());
-    for file in files.filter(|path| path.extension().is_none_or(|ending| ending == "exe")) {
-        let _ = fs::remove_file(file);
+/// Removes the test programs from the folder of a cargo profile. Each is `build/PACKAGE/HASH/out/NAME-HASH`.
+pub fn remove_tests(profile: &Path) {
+    let entries = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten();
+    let units = entries(profile.join("build")).flat_map(|package| entries(package.path()));
+    for unit in units {
+        let ending = format!("-{}{EXE_SUFFIX}", unit.file_name().display());
+        let files = entries(unit.path().join("out"));
+        for file in files.filter(|file| file.file_name().to_string_lossy().ends_with(&ending)) {
+            let _ = fs::remove_file(file.path());
+        }
     }
 }
 
@@ -80,15 +86,24 @@ mod tests {
     }
 
     #[test]
-    fn programs_go_and_libraries_stay() {
+    fn the_tests_that_cargo_built_go_and_the_library_stays() {
         let scratch = Scratch::new("disk");
-        for name in ["story-0a1b", "libsim-0a1b.rlib", "libmacros-0a1b.so", "story-0a1b.d"] {
-            fs::write(scratch.join(name), "").unwrap();
-        }
-        remove_programs(&scratch);
-        let mut left: Vec<_> =
-            fs::read_dir(&*scratch).unwrap().map(|file| file.unwrap().file_name()).collect();
-        left.sort();
-        assert_eq!(left, ["libmacros-0a1b.so", "libsim-0a1b.rlib", "story-0a1b.d"]);
+        fs::write(
+            scratch.join("Cargo.toml"),
+            "[workspace]\n[package]\nname = 'toy'\n[lib]\npath = 'toy.rs'\n",
+        )
+        .unwrap();
+        fs::write(scratch.join("toy.rs"), "").unwrap();
+        let is_up_to_date = |target| {
+            let mut build = command::cargo();
+            build.args(["build", "--message-format=json", "--target-dir=target", target]);
+            let messages = command::output(build.current_dir(&*scratch)).unwrap();
+            !messages.contains(r#""fresh":false"#)
+        };
+        assert!(!is_up_to_date("--all-targets"));
+
+        remove_tests(&scratch.join("target/debug"));
+        assert!(is_up_to_date("--lib"));
+        assert!(!is_up_to_date("--tests"));
     }
 }

@@ -419,8 +419,8 @@ fn tidy(project: &Project, stage: Stage) {
     let target = project.target();
     match stage {
         // Remove only the test binaries: the figures and the packages still need the libraries.
-        Stage::Yew => disk::remove_programs(&target.join("debug/deps")),
-        Stage::Native | Stage::Seeds => disk::remove_programs(&target.join("heavy/deps")),
+        Stage::Yew => disk::remove_tests(&target.join("debug")),
+        Stage::Native | Stage::Seeds => disk::remove_tests(&target.join("heavy")),
         Stage::Draft => disk::remove([target.join(tools::WASM).join("draft")]),
         Stage::Packages => disk::remove([target.join("heavy")]),
         Stage::Firefox | Stage::WholeFirefox => disk::remove([target.join(tools::WASM).join("debug")]),
