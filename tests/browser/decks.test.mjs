@@ -60,6 +60,20 @@ test("a long deck shows its progress, and can be cancelled", async (t) => {
   assert.deepEqual(downloads.map((file) => file.suggestedFilename()), [pdf.name]);
 });
 
+test("a long deck is saved although Share is closed and the run goes on", async (t) => {
+  const { page } = await open(t, { url: `#moves?text=raft;A%20times%20out${";put%20x%201%20at%20A".repeat(80)}` });
+  await ready(page);
+  const slides = await sharing(page, "Slides");
+  const deck = await download(page, async () => {
+    await slides.getByRole("button", { name: "Save PowerPoint" }).click();
+    await slides.locator('progress:not([value="0"])').waitFor();
+    await page.keyboard.press("Escape");
+    await toNode(page, "B", "Crash");
+  });
+  assert.ok(deck.bytes.includes("slides/slide81.xml"));
+  await page.locator(".move-title", { hasText: "B crashes" }).waitFor();
+});
+
 test("the picture and the slides of a story show that story", async (t) => {
   const { page } = await open(t, { url: "#raft?until=3s&t=700ms&view.story=true" });
   await ready(page);

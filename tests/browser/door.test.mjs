@@ -30,6 +30,23 @@ test("the bare address welcomes with a run that takes faults and keys, until the
   await protocolButton(page).waitFor();
 });
 
+test("a node's name on the welcome opens its menu", async (t) => {
+  const { page } = await open(t, { url: "", context: STILL });
+  await page.getByText("two servers think that they lead").waitFor();
+  await page.locator('.head-name[data-target="lane A"]').first().click();
+  await page.getByRole("button", { name: "Crash", exact: true }).click();
+  await page.locator(".demo-caption", { hasText: /A crash/ }).waitFor();
+});
+
+for (const [place, url] of [["welcome", ""], ["manual", "labs/#manual"]]) {
+  test(`the search of the ${place} leads to a sketch with logical clocks`, async (t) => {
+    const { page } = await open(t, { url, context: STILL });
+    await page.getByRole("searchbox", { name: "Find a topic" }).fill("logical clocks");
+    await page.getByRole("search").getByText("Logical clocks: Lamport, vector").click();
+    assert.match(await page.getByLabel("Text of the sketch").inputValue(), /^clocks lamport$/m);
+  });
+}
+
 test("the first screen plays a failure by itself, and has at most 14 links and buttons", async (t) => {
   const { page } = await open(t, { url: "", viewport: { width: 1280, height: 720 }, context: { reducedMotion: "no-preference" } });
   await page.getByText("is cut off from the other two servers").waitFor();

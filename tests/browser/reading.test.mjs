@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { history, moves } from "./bench-growth-inputs.mjs";
-import { drop, idle, protocolButton, ready, trouble } from "./hands.mjs";
+import { drop, fromMore, idle, protocolButton, ready, trouble } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const MOVES = moves(40);
@@ -13,8 +13,8 @@ const MOVES = moves(40);
  * A page on which reading stands still at its third pause, until `hurry` is called. Its clock races, so that each step
  * of reading ends a slice. It passes for hidden, so that it pauses by sending a message, which can be held back.
  */
-async function slowPage(t) {
-  const { page, shot } = await open(t, { url: "#ping?t=0s", story: true });
+async function slowPage(t, url = "#ping?t=0s") {
+  const { page, shot } = await open(t, { url, story: true });
   await ready(page);
   await page.evaluate(() => {
     const { now } = Date;
@@ -28,6 +28,7 @@ async function slowPage(t) {
       if (++pauses === 3) held = this;
       else postMessage.call(this, message);
     };
+    window.isHeld = () => held !== undefined;
     window.hurry = () => {
       Date.now = () => now() + ahead;
       delete document.hidden;
@@ -102,6 +103,22 @@ test("a bad line after a pause is reported, and not the file's further blocks", 
 
   await hurry();
   assert.match(await trouble(page), /^These moves could not be opened: line \d+: there is no node Z/);
+});
+
+test("typing cancels the editor's check of the earlier text", async (t) => {
+  const { page, hurry } = await slowPage(t, "#moves?text=ping");
+  await fromMore(page, "As text");
+  const text = page.getByLabel("Text of the moves");
+  await text.fill(MOVES);
+  await text.blur();
+  await page.waitForFunction(() => window.isHeld());
+  assert.equal(await protocol(page), "ping");
+
+  await text.fill("paxos\npropose tea at A\n");
+  await page.locator("button[name=protocol][value=paxos]").waitFor();
+  await hurry();
+  assert.equal(await protocol(page), "paxos");
+  assert.equal(await text.inputValue(), "paxos\npropose tea at A\n");
 });
 
 test("a long history shows its progress, and says nothing more once it is cancelled", async (t) => {
