@@ -191,20 +191,23 @@ impl Measure {
         let run = history_of(session, now);
         let calls = self.calls().among(session, &run);
         let patience = self.calls().within.unwrap_or(FOR_EVER);
+        let in_time = || calls.iter().filter(|call| call.waited <= patience);
+        let answered = || in_time().filter(|call| call.answer.is_some());
         let share = match self {
             Measure::Quantity(_) => return None,
             Measure::Median(_) => return latency_percentile_ms(&calls, 50, patience),
             Measure::P99(_) => return latency_percentile_ms(&calls, 99, patience),
-            Measure::Messages(_) => return messages_each(session, self.calls(), &calls, now, |_, _| true),
-            Measure::Far(_) => {
+            Measure::Messages(filter) => {
+                return messages_each(session, filter, answered().count(), now, |_, _| true);
+            }
+            Measure::Far(filter) => {
                 let network = &session.scenario().network;
                 let is_far = |from, to| network.apart(from, to) > Ns::ZERO;
-                return messages_each(session, self.calls(), &calls, now, is_far);
+                return messages_each(session, filter, answered().count(), now, is_far);
             }
             Measure::Trips(_) => {
-                let answered = calls.iter().filter(|call| call.answer.is_some());
                 let trips: Vec<f64> =
-                    answered.map(|call| trips(session, run.ids[call.operation as usize])).collect();
+                    answered().map(|call| trips(session, run.ids[call.operation as usize])).collect();
                 return (!trips.is_empty()).then(|| trips.iter().sum::<f64>() / trips.len() as f64);
             }
             Measure::Commits(_) => return (!calls.is_empty()).then(|| commits(&calls, patience)),
@@ -213,9 +216,8 @@ impl Measure {
                     .then(|| calls.iter().map(time).sum::<f64>() / commits(&calls, patience));
             }
             Measure::Aborted(_) => {
-                let ended = calls
-                    .iter()
-                    .filter_map(|call| session.typed_call(run.ids[call.operation as usize])?.answer);
+                let ended =
+                    in_time().filter_map(|call| session.typed_call(run.ids[call.operation as usize])?.answer);
                 let aborted: Vec<bool> = ended.map(|answer| answer.status == CallStatus::Aborted).collect();
                 let count = aborted.iter().filter(|aborted| **aborted).count();
                 (!aborted.is_empty()).then(|| count as f64 / aborted.len() as f64)
@@ -283,7 +285,7 @@ fn latency_percentile_ms(calls: &[Call], percent: usize, patience: Ns) -> Option
 fn messages_each(
     session: &dyn Session,
     filter: &Calls,
-    calls: &[Call],
+    answered: usize,
     now: Key,
     is_meant: impl Fn(NodeId, NodeId) -> bool,
 ) -> Option<f64> {
@@ -292,7 +294,6 @@ fn messages_each(
     let sent = session.trace().messages().filter(|(id, message)| {
         window.contains(&message.sent.0) && is_meant(id.node, message.to) && counts(*id)
     });
-    let answered = calls.iter().filter(|call| call.answer.is_some()).count();
     (answered > 0).then(|| sent.count() as f64 / answered as f64)
 }
 

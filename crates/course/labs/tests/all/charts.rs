@@ -74,18 +74,25 @@ fn a_report_needs_no_trace_and_a_curve_has_the_unit_of_its_measure() {
     assert_eq!((&*plot.panels[0].y.unit, plot.panels[0].lines[0].points[1].y), ("/s", Some(750.0)));
 }
 
+/// The text of a table's cell that has this measure of Raft's usual run.
+fn cell(measure: &str, within: &str) -> Result<String, String> {
+    let column = format!("{{ name = 'C', measure = {{ {measure} = {{ within = '{within}' }} }} }}");
+    let table = format!("caption = 'T'\nrow = [{{ name = 'R', are = [''] }}]\ncolumn = [{column}]");
+    let head = "format = 1\ntitle = 'T'\nchapter = 'Consensus'\nclaim = 'C'\n[scenario]\nprotocol = 'raft'";
+    let lab = read("my.md", &format!("+++\n{head}\n+++\n## S\n\n```table\n{table}\n```\n"), all()).unwrap();
+    lab.steps[0].tables[0].rows[0].cells[0].answer(all())
+}
+
 #[test]
 fn a_percentile_counts_a_late_answer_as_none() {
-    let cell = |within: &str| {
-        let table = format!(
-            "caption = 'T'\nrow = [{{ name = 'R', are = [''] }}]\ncolumn = [{{ name = 'C', measure = {{ median = {{ within = '{within}' }} }} }}]"
-        );
-        let head =
-            "format = 1\ntitle = 'T'\nchapter = 'Consensus'\nclaim = 'C'\n[scenario]\nprotocol = 'raft'";
-        let lab =
-            read("my.md", &format!("+++\n{head}\n+++\n## S\n\n```table\n{table}\n```\n"), all()).unwrap();
-        lab.steps[0].tables[0].rows[0].cells[0].answer(all()).unwrap()
-    };
-    assert_eq!(cell("1ms"), "never");
-    assert!(cell("1s").parse::<f64>().is_ok());
+    assert_eq!(cell("median", "1ms").unwrap(), "never");
+    assert!(cell("median", "1s").unwrap().parse::<f64>().is_ok());
+}
+
+#[test]
+fn a_measure_of_answered_calls_has_no_value_if_all_answers_are_late() {
+    for measure in ["aborted", "messages", "far", "trips"] {
+        let is_number = |within| cell(measure, within).is_ok_and(|text| text.parse::<f64>().is_ok());
+        assert!(is_number("1s") && !is_number("1ms"), "{measure}");
+    }
 }
