@@ -1,10 +1,11 @@
 // What a reader has used or asked to keep needs no network; and a new build comes as a whole or not at all.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import test from "node:test";
 
-import { undrivable } from "./browser.mjs";
+import { root, undrivable } from "./browser.mjs";
 import { elsewhere, live } from "./elsewhere.mjs";
 import { chooseProtocol, pause, playing, ready, stepUntil, until } from "./hands.mjs";
 import { open, turnStoryOff } from "./harness.mjs";
@@ -39,6 +40,17 @@ async function keptAsUsed(page, site) {
   for (const { path } of site.asked.filter(({ path }) => /\.(wasm|txt)$/.test(path))) await kept(page, site.url + path);
 }
 
+/** The page has asked for the chunk of each protocol with demos. The gallery pauses between two, so a quiet network is no sign of that. */
+async function protocolsFetched(site) {
+  const endings = readdirSync(join(root, "web/demos")).map((protocol) => `-run_${protocol}.wasm`);
+  const chunks = readdirSync(join(root, "dist")).filter((name) => endings.some((ending) => name.endsWith(ending)));
+  assert.ok(chunks.length > 0);
+  const missing = () => chunks.filter((name) => !site.asked.some(({ path }) => path === name));
+  for (let left = missing(); left.length > 0; left = missing()) {
+    await until(() => missing().length < left.length, `a request for one of ${left}`);
+  }
+}
+
 /** The worker of the second build serves this page, and has deleted the first. */
 const hasOnlySecond = (page) => until(async () => (await page.evaluate(() => caches.keys())).every((name) => name.endsWith(SECOND)), "the end of the first build");
 
@@ -55,16 +67,21 @@ test("a gallery that was opened once draws and plays its demos without a network
   const site = await host(t);
   const { page, context } = await open(t, { url: `${site.url}labs/#demos`, expect: OFFLINE, context: WORKERS });
   await page.locator(".demo-card svg").first().waitFor();
+  await protocolsFetched(site);
   await keptAsUsed(page, site);
   await cut(context, site);
 
-  await page.reload();
-  await page.getByRole("link", { name: "Patterns", exact: true }).click();
-  const card = page.locator("section .demo-card").first();
-  await card.locator("svg").waitFor();
-  const title = await card.getByRole("heading").innerText();
-  await card.getByRole("link", { name: /^Play/ }).click();
-  await page.locator(".last-event", { hasText: title }).waitFor();
+  // The chapter on nodes begins with a sketch.
+  for (const chapter of ["Patterns", "Nodes, networks, time"]) {
+    await page.goto("about:blank");
+    await page.goto(`${site.url}labs/#demos`);
+    await page.getByRole("link", { name: chapter, exact: true }).click();
+    const card = page.locator("section .demo-card").first();
+    await card.locator("svg").waitFor();
+    const title = await card.getByRole("heading").innerText();
+    await card.getByRole("link", { name: /^Play/ }).click();
+    await page.locator(".last-event", { hasText: title }).waitFor();
+  }
 });
 
 test("after one visit the page opens without a network, and a leader is elected", async (t) => {

@@ -82,10 +82,10 @@ fn Gallery(&Props { part }: &Props) -> Html {
     }
 }
 
-/// Fetches the sandbox's page, and the code of all protocols one after another. The service worker keeps what a page has used.
+/// Fetches the sandbox's page, and then the code of each protocol and of sketches. The service worker keeps what a page has used.
 async fn fetch_for_offline_use() {
     let _ = JsFuture::from(window().fetch_with_str(&dom::home())).await;
-    for entry in all() {
+    for entry in all().iter().chain(find(SKETCH)) {
         if chunk::fetch(&Scenario::new(entry.name, 1)).await.is_err() {
             return;
         }
