@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { firstScreen, protocolButton } from "./hands.mjs";
+import { firstScreen, goBack, protocolButton } from "./hands.mjs";
 import { address, open, sweep } from "./harness.mjs";
 
 const STILL = { reducedMotion: "reduce" };
@@ -23,7 +23,7 @@ test("the bare address welcomes with a run that takes faults and keys, until the
   await page.locator(".demo-caption", { hasText: "heartbeat" }).waitFor();
   await page.getByRole("link", { name: "Open the sandbox" }).click();
   await firstScreen(page);
-  await page.evaluate(() => history.back());
+  await goBack(page);
   await page.getByRole("link", { name: "Start the course" }).click();
   await page.waitForURL(/labs\/#course/);
   await page.goto(await address());

@@ -160,6 +160,12 @@ export async function until(sight, what) {
   }
 }
 
+/**
+ * Presses the browser's Back button. The call is deferred, so that the script ends before its document may be unloaded.
+ * @param {import("playwright-core").Page} page
+ */
+export const goBack = (page) => page.evaluate(() => void setTimeout(() => history.back()));
+
 /** Presses keys that make the page say something, one after another. */
 export async function press(page, ...keys) {
   for (const key of keys) await telling(page, () => page.keyboard.press(key));

@@ -7,7 +7,7 @@ import test from "node:test";
 
 import { download, root } from "./browser.mjs";
 import { elsewhere } from "./elsewhere.mjs";
-import { idle, ready, until } from "./hands.mjs";
+import { goBack, idle, ready, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { atStep, LAPTOP, next } from "./in-labs.mjs";
 import { hasProgram, program, setProgram } from "./program-hands.mjs";
@@ -156,7 +156,7 @@ test("a student fills every store and forgets, and nothing is left in any tab", 
   assert.deepEqual(await leftOver(editor), []);
 
   // The address of the puzzle holds its solution.
-  await page.evaluate(() => history.back());
+  await goBack(page);
   await button(page, "Forget everything in labs").waitFor();
 
   await visit(page, linkTo(week));
