@@ -126,6 +126,7 @@ for (const [name, { url, steps, viewport = VIEWPORT }] of Object.entries(PICTURE
 const FILM = "moves.gif";
 /** How long a frame stays, in ms: after a few letters, after a move, and at the end. */
 const DELAYS = { typing: 110, move: 1_300, end: 5_000 };
+const SUGGESTIONS_MS = 600;
 
 test(FILM, async (t) => {
   const [head, ...moves] = README_MOVES.trim().split("\n");
@@ -141,6 +142,8 @@ test(FILM, async (t) => {
   /** @type {number[]} */
   const delay = [];
   const film = async (/** @type {number} */ ms) => {
+    // The page counts as idle while it waits for more letters before it renews its suggestions.
+    await page.waitForTimeout(SUGGESTIONS_MS);
     await idle(page);
     frames.push(await page.screenshot({ animations: "disabled" }));
     delay.push(ms);
